@@ -15,13 +15,6 @@ import java.util.stream.Stream;
 class LastRowPropertyTest {
     private static final int DEVICES = 6_000;
 
-    private static final String TABLE =
-            """
-            CREATE TABLE t (site STRING, dev STRING, unit INT, ts TIMESTAMP(%d) TIME INDEX,
-              v DOUBLE, n BIGINT, f FLOAT, msg STRING, PRIMARY KEY (site, dev, unit))
-            PARTITION ON COLUMNS (unit) (unit < 5500, unit >= 5500) WITH (%s)
-            """;
-
     /// Takes a round, a version and a condition. No two series have one time. Some devices change
     /// their site, and in round 5 one changes its region.
     private static final String INSERT =
@@ -101,9 +94,16 @@ class LastRowPropertyTest {
         try (var session = cluster.open("last_" + mode)) {
             boolean keepsAll = mode.equals("append");
             session.execute(
-                    TABLE.formatted(
-                            digits,
-                            keepsAll ? "append_mode = 'true'" : "merge_mode = '" + mode + "'"));
+                    """
+                    CREATE TABLE t (site STRING, dev STRING, unit INT, ts TIMESTAMP(%d) TIME INDEX,
+                      v DOUBLE, n BIGINT, f FLOAT, msg STRING, PRIMARY KEY (site, dev, unit))
+                    PARTITION ON COLUMNS (unit) (unit < 5500, unit >= 5500) WITH (%s)
+                    """
+                            .formatted(
+                                    digits,
+                                    keepsAll
+                                            ? "append_mode = 'true'"
+                                            : "merge_mode = '" + mode + "'"));
             session.execute(INSERT.formatted(0, 0, true) + "; ADMIN flush_table('t')");
             session.execute(INSERT.formatted(1, 0, "d % 10 > 0"));
             for (String query : SMALL) {
@@ -167,8 +167,11 @@ class LastRowPropertyTest {
     private void check(CaseSession session, String query) throws Exception {
         var expected = session.runOnce("SET direct_scan = false; " + query);
         assertThat(expected.error()).as(query).isEmpty();
-        assertThat(PushdownPropertyTest.difference(session.runOnce(query), expected, query))
-                .as("%s, with %s", query, dice)
-                .isEmpty();
+        // With a condition on tags, only the second run remembers the rows.
+        for (int run = 0; run < 2; run++) {
+            assertThat(PushdownPropertyTest.difference(session.runOnce(query), expected, query))
+                    .as("%s, with %s", query, dice)
+                    .isEmpty();
+        }
     }
 }

@@ -80,6 +80,7 @@ public record LastRowPiece(
                                             new Shape.Filtered()));
             case Shape.Grouped each
                     when each.spans().isEmpty()
+                            && !(each.partials().isEmpty() && testsFields(request, schema))
                             && each.partials().stream()
                                     .allMatch(partial -> isLast(partial, time)) ->
                     tags(each.keys().stream(), schema)
@@ -96,8 +97,17 @@ public record LastRowPiece(
                                                     .toList(),
                                             List.of(),
                                             each));
-            default -> Optional.empty();
+            case Shape.TopOfGroups _, Shape.Grouped _, Shape.Top _, Shape.Filtered _ ->
+                    Optional.empty();
         };
+    }
+
+    /// DISTINCT then asks for rare rows, which seldom are the last.
+    private static boolean testsFields(PieceRequest request, TableSchema schema) {
+        return request.filters().stream()
+                .flatMap(RowExpr::columnIds)
+                .flatMap(id -> schema.column(id).stream())
+                .anyMatch(column -> column.semantic() == Column.Semantic.FIELD);
     }
 
     /// Whether a request names the last rows by [#NUMBER].

@@ -199,10 +199,12 @@ public final class PieceWorker {
                         .noneMatch(id -> compiler.column(id).semantic() == Column.Semantic.TAG);
     }
 
-    /// Whether nothing that is computed for rows reads a tag. Percentiles read the keys.
+    /// Whether nothing that is computed for rows reads a tag. Percentiles read the keys, and
+    /// DISTINCT alone skips most series.
     private static boolean canShareBlocks(PieceRequest request, ExprCompiler compiler) {
         if (!(request.shape() instanceof Shape.Grouped(var keys, var _, var partials))
-                || partials.isEmpty()
+                || (partials.isEmpty()
+                        && request.filters().stream().allMatch(compiler::readsOnlyTags))
                 || request.hasRanks()) {
             return false;
         }

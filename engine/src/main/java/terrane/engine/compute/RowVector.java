@@ -264,7 +264,7 @@ final class RowVector {
         return withValidBits();
     }
 
-    /// @param row the first of some rows of one series The times of several series.
+    /// The times of several series.
     RowVector of(TimePage all, SeriesStretches stretches) {
         var _ = of(all, stretches.firstRow(), stretches.endRow() - stretches.firstRow());
         if (stretches.hasGaps()) {
@@ -278,6 +278,7 @@ final class RowVector {
         return this;
     }
 
+    /// @param row the first of some rows of one series
     RowVector of(TimePage values, int row, int rows) {
         begin(rows, values.time(row), values.time(row + rows - 1)).pending = Pending.TIMES;
         times = values;

@@ -18,7 +18,9 @@ import terrane.engine.window.WindowStage;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 
 /// Finds the rows of a [LastRowPiece] in one region, by a [LastRowTable] that queries share.
@@ -31,11 +33,20 @@ public final class LastRowSearch {
 
     private static final int TASK_ROWS = 1 << 15;
 
+    /// To count the series of a query takes a search of an index.
+    private static final int ASKED_BETWEEN_CHECKS = 16;
+
+    /// The numbers of the two tables that a choice may have.
+    private static final int PRESENT = 0;
+
+    private static final int PAST = 1;
+
     private final PieceRequest request;
     private final LastRowPiece piece;
     private final LastRowQuery query;
     private final PickedRows.Layout layout;
     private final ScanCache cache;
+    private final ScanCache answers;
     private final ScanCache.Key key;
 
     /// @param request what is left to compute of the rows, without windows
@@ -51,6 +62,13 @@ public final class LastRowSearch {
 
     private record Listed(List<LastRowTable.Rows> rows, long[] hashes) {}
 
+    private record Asked(AtomicLong times) implements ScanCache.Entry {
+        @Override
+        public long sizeBytes() {
+            return 48;
+        }
+    }
+
     private static final class Shared implements ScanCache.Entry {
         final ReentrantLock lock = new ReentrantLock();
         volatile LastRowTable table;
@@ -58,13 +76,17 @@ public final class LastRowSearch {
         /// Sources with so many rows are likely to have too many partitions.
         long rowsMax = Long.MAX_VALUE;
 
-        Shared(LastRowTable table) {
+        /// A choice may list thousands of values.
+        final long keyBytes;
+
+        Shared(LastRowTable table, LastRowQuery.Choice choice) {
+            this.keyBytes = 8L * choice.toString().length();
             this.table = table;
         }
 
         @Override
         public long sizeBytes() {
-            return table.sizeBytes();
+            return keyBytes + table.sizeBytes();
         }
     }
 
@@ -90,20 +112,43 @@ public final class LastRowSearch {
                                 .toList(),
                         piece.presentIds().stream().map(flat::place).toList());
         this.cache = files.lastRows();
+        this.answers = files.answers();
         // Queries of the past leave the table of the present alone.
-        var present = new ScanCache.Key(region, query.choice(), 0);
+        var present = new ScanCache.Key(region, query.choice(), PRESENT);
         boolean isPast =
                 cache.find(present) instanceof Shared known
                         && !known.table.endsBy(slice.times().to());
-        this.key = isPast ? new ScanCache.Key(region, query.choice(), 1) : present;
+        this.key = isPast ? new ScanCache.Key(region, query.choice(), PAST) : present;
     }
 
-    /// Each page of a remote file that the query has not planned would be a request.
+    /// A new table takes longer than most ordinary scans. So one for some series, or for the past,
+    /// waits until its query comes again, or until such a scan has given up.
     public boolean isWorthwhile() throws IOException {
-        return query.slice().files().stream().noneMatch(each -> RangeReader.Served.has(each.path()))
-                && (request.windows().isPresent()
-                        || cache.find(key) != null
-                        || query.hasSeries(SERIES_MIN));
+        // Each page of a remote file that the query has not planned would be a request.
+        if (query.slice().files().stream().anyMatch(each -> RangeReader.Served.has(each.path()))) {
+            return false;
+        }
+        long to = query.slice().times().to();
+        if (request.windows().isPresent()
+                || (cache.find(key) instanceof Shared known && known.table.endsBy(to))) {
+            return true;
+        }
+        var choice = query.choice();
+        boolean isGeneral =
+                key.number() == PRESENT
+                        && choice.predicates().isEmpty()
+                        && choice.filters().isEmpty();
+        return (isGeneral || comesAgain(Objects.hash(choice, key.number() == PAST ? to : 0)))
+                && query.hasSeries(SERIES_MIN);
+    }
+
+    private boolean comesAgain(int queryHash) {
+        var asked =
+                (Asked)
+                        answers.findOrPut(
+                                new ScanCache.Key(key.source(), Asked.class, queryHash),
+                                () -> new Asked(new AtomicLong()));
+        return asked.times().getAndIncrement() % ASKED_BETWEEN_CHECKS == 1;
     }
 
     /// Whether [#find] is likely to read no file, and to wait for no query that does.
@@ -166,7 +211,7 @@ public final class LastRowSearch {
     }
 
     private Optional<Listed> listShared() throws IOException, InterruptedException {
-        var shared = (Shared) cache.findOrPut(key, () -> new Shared(newTable()));
+        var shared = (Shared) cache.findOrPut(key, () -> new Shared(newTable(), query.choice()));
         shared.lock.lockInterruptibly();
         try {
             return query.slice().rowCount() < shared.rowsMax ? list(shared) : Optional.empty();

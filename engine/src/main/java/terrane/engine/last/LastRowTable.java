@@ -226,7 +226,7 @@ final class LastRowTable implements LastPlaces.Ages {
 
     @Override
     public boolean isOlder(int source, int other) {
-        return hasVersions(source) || hasVersions(other)
+        return (hasVersions(source) || hasVersions(other))
                 ? source < other
                 : file(source).lastOffset().isBelow(file(other).lastOffset());
     }

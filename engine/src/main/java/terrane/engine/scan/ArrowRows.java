@@ -16,6 +16,7 @@ import terrane.core.rows.ColumnValues;
 import terrane.core.scan.Cells;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
+import terrane.engine.compute.PieceWorker;
 import terrane.engine.memtable.ColumnBuffer;
 import terrane.engine.memtable.StoredColumn;
 
@@ -30,6 +31,8 @@ import java.util.Optional;
 /// Writes rows as an Arrow IPC stream. Where there are many, tags go as a dictionary and two bytes
 /// for each row: neighbouring rows mostly are of one series.
 final class ArrowRows implements AutoCloseable {
+    private static final int PIECE_PART_ROWS = 1 << 15;
+
     /// With fewer rows the dictionaries cost more than they save.
     private static final int DICTIONARY_ROWS_MIN = 1_024;
 
@@ -151,5 +154,30 @@ final class ArrowRows implements AutoCloseable {
     public void close() {
         vectors.forEach(FieldVector::close);
         distinct.forEach(FieldVector::close);
+    }
+
+    /// The result of a piece.
+    static List<ScanPart> parts(BufferAllocator allocator, PieceWorker.Found found)
+            throws IOException {
+        // As fields, tags have no dictionary, so that the frontend can put parts together.
+        var all = new ArrayList<Column>();
+        for (var values : found.columns()) {
+            int id = all.size();
+            all.add(new Column(id, "c" + id, values.type(), Column.Semantic.FIELD, true));
+        }
+        var parts = new ArrayList<ScanPart>();
+        int rows = partRows(PIECE_PART_ROWS, all.size());
+        int from = 0;
+        while (from < found.rowCount()) {
+            int count = Math.min(rows, found.rowCount() - from);
+            byte[] arrow = encode(allocator, all, found.columns(), from, count);
+            if (arrow.length > 2 * ScanParts.PART_BYTES_MAX && count > 1) {
+                rows = count / 2;
+            } else {
+                parts.add(new ScanPart(count, arrow));
+                from += count;
+            }
+        }
+        return parts;
     }
 }

@@ -65,8 +65,6 @@ final class PieceScan {
     /// The last records of a memtable are sorted faster than so many of their series are merged.
     private static final int SORTED_SERIES_MIN = 4_096;
 
-    private static final int PART_ROWS = 1 << 15;
-
     /// With so many, a thread takes no more tasks until its parts are sent.
     private static final int ROUND_BYTES = 2 << 20;
 
@@ -572,7 +570,7 @@ final class PieceScan {
             var parts = new ArrayList<ScanPart>();
             PieceWorker.Spill spill =
                     found -> {
-                        parts.addAll(parts(found));
+                        parts.addAll(ArrowRows.parts(allocator, found));
                         return bytes(parts);
                     };
             var windows = computed().windows();
@@ -604,7 +602,7 @@ final class PieceScan {
             }
             for (var worker : workers) {
                 region.rowsRead().add(windows.isPresent() ? 0 : worker.rowsRead());
-                parts.addAll(parts(worker.result()));
+                parts.addAll(ArrowRows.parts(allocator, worker.result()));
             }
             hasFailed = false;
             return parts;
@@ -620,28 +618,5 @@ final class PieceScan {
 
     private static long bytes(List<ScanPart> parts) {
         return parts.stream().mapToLong(part -> part.arrow().length).sum();
-    }
-
-    private List<ScanPart> parts(PieceWorker.Found found) throws IOException {
-        // As fields, tags have no dictionary, so that the frontend can put parts together.
-        var all = new ArrayList<Column>();
-        for (var values : found.columns()) {
-            int id = all.size();
-            all.add(new Column(id, "c" + id, values.type(), Column.Semantic.FIELD, true));
-        }
-        var parts = new ArrayList<ScanPart>();
-        int rows = ArrowRows.partRows(PART_ROWS, all.size());
-        int from = 0;
-        while (from < found.rowCount()) {
-            int count = Math.min(rows, found.rowCount() - from);
-            byte[] arrow = ArrowRows.encode(allocator, all, found.columns(), from, count);
-            if (arrow.length > 2 * ScanParts.PART_BYTES_MAX && count > 1) {
-                rows = count / 2;
-            } else {
-                parts.add(new ScanPart(count, arrow));
-                from += count;
-            }
-        }
-        return parts;
     }
 }

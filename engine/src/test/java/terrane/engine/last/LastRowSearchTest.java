@@ -55,7 +55,7 @@ class LastRowSearchTest {
     private final List<LocalFile> files = new ArrayList<>();
     private final List<Memtable> memtables = new ArrayList<>();
     private final Map<Key, Long> written = new HashMap<>();
-    private TableSchema schema;
+    private TableSchema schema = schema(MergeMode.LAST_ROW);
     private int step;
     private int sureCount;
 
@@ -66,15 +66,7 @@ class LastRowSearchTest {
     @ParameterizedTest
     @EnumSource(names = {"LAST_ROW", "LAST_NON_NULL"})
     void eachQueryGetsTheLastRowsOfItsSnapshot(MergeMode mode) throws Exception {
-        schema =
-                new TableSchema(
-                        1,
-                        List.of(
-                                new Column(
-                                        1, "device", ColumnType.INT64, Column.Semantic.TAG, true),
-                                new Column(2, "ts", TIME, Column.Semantic.TIMESTAMP, false),
-                                new Column(3, "v", ColumnType.INT64, Column.Semantic.FIELD, true)),
-                        mode);
+        schema = schema(mode);
         memtables.add(new Memtable(schema));
         var history = new ArrayList<Snapshot>();
         for (step = 1; step <= 1_500; step++) {
@@ -103,8 +95,18 @@ class LastRowSearchTest {
         assertThat(sureCount).as("most rows need no other scan").isGreaterThan(step * DEVICES / 2);
     }
 
+    private static TableSchema schema(MergeMode mode) {
+        return new TableSchema(
+                1,
+                List.of(
+                        new Column(1, "device", ColumnType.INT64, Column.Semantic.TAG, true),
+                        new Column(2, "ts", TIME, Column.Semantic.TIMESTAMP, false),
+                        new Column(3, "v", ColumnType.INT64, Column.Semantic.FIELD, true)),
+                mode);
+    }
+
     private long time() {
-        return step / 25 + random.nextInt(4);
+        return step / 25L + random.nextInt(4);
     }
 
     private void write() {
