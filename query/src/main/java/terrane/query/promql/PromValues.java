@@ -27,6 +27,9 @@ public final class PromValues {
     private PromValues() {}
 
     public static OptionalDouble number(String text) {
+        if (isWhole(text)) {
+            return OptionalDouble.of((double) Long.parseLong(text));
+        }
         return switch (text.toLowerCase(Locale.ROOT)) {
             case "inf", "+inf", "infinity", "+infinity" ->
                     OptionalDouble.of(Double.POSITIVE_INFINITY);
@@ -39,8 +42,21 @@ public final class PromValues {
         };
     }
 
+    /// Whether a text has only digits, and fits into a `long`.
+    private static boolean isWhole(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (text.charAt(i) < '0' || text.charAt(i) > '9') {
+                return false;
+            }
+        }
+        return !text.isEmpty() && text.length() <= 18;
+    }
+
     /// @param text a number, or a duration such as `1h30m`
     public static OptionalDouble seconds(String text) {
+        if (isWhole(text)) {
+            return number(text);
+        }
         var parts = DURATION.matcher(text);
         if (text.isEmpty() || !parts.matches()) {
             return number(text);
@@ -105,9 +121,7 @@ public final class PromValues {
         double size = Math.abs(value);
         if (whole == value && size < 0x1p53 && (whole != 0 || 1 / value > 0)) {
             out.number(whole);
-        } else if (size >= 1e-3 && size < 1e7) { // where Java writes no exponent either
-            out.number(value);
-        } else {
+        } else if (!out.fraction(value)) {
             out.raw(format(value));
         }
     }

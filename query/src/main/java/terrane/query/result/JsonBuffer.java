@@ -220,6 +220,34 @@ public final class JsonBuffer {
         return this;
     }
 
+    /// Writes the shortest digits of a number that is not whole, without an exponent.
+    ///
+    /// @return false if it has written nothing: for a power of two, and outside of about 1e-6 to
+    ///   1e14
+    public boolean fraction(double value) {
+        if (!ShortestDecimal.hasDigits(value)) {
+            return false;
+        }
+        ensure(2 * LONG_BYTES_MAX);
+        if (value < 0) {
+            bytes[size++] = '-';
+        }
+        int places = ShortestDecimal.places(Math.abs(value));
+        int count = digits(bytes, size, ShortestDecimal.digits(Math.abs(value))) - size;
+        int kept = Math.max(0, count - places);
+        int point = size + Math.max(1, kept);
+        int end = point + 1 + places;
+        int moved = count - kept;
+        System.arraycopy(bytes, size + kept, bytes, end - moved, moved);
+        Arrays.fill(bytes, size + kept, end - moved, (byte) '0');
+        bytes[point] = '.';
+        while (bytes[end - 1] == '0') {
+            end--;
+        }
+        size = end;
+        return true;
+    }
+
     public JsonBuffer text(String text) {
         byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
         return text(utf8, 0, utf8.length);

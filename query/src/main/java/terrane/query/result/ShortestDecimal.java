@@ -1,8 +1,10 @@
 package terrane.query.result;
 
+import java.util.stream.LongStream;
+
 /// Finds the digits that `Double.toString` writes for numbers of an ordinary size, without making a
 /// string. Both follow Giulietti's "The Schubfach way to render doubles". For these numbers the
-/// powers of ten fit into 64 bits, so all products are exact.
+/// powers of five fit into 64 bits, so all products are exact.
 final class ShortestDecimal {
     private static final int FRACTION_BITS = 52;
     private static final long HIDDEN_BIT = 1L << FRACTION_BITS;
@@ -16,6 +18,10 @@ final class ShortestDecimal {
 
     private static final long[] TENS = new long[19];
 
+    /// Enough for the numbers from a millionth on.
+    private static final long[] FIVES =
+            LongStream.iterate(1, power -> 5 * power).limit(24).toArray();
+
     static {
         TENS[0] = 1;
         for (int i = 1; i < TENS.length; i++) {
@@ -28,9 +34,33 @@ final class ShortestDecimal {
     /// Leaves out powers of two, whose neighbours are not equally far away.
     static boolean covers(double value) {
         double size = Math.abs(value);
-        return size >= LEAST
-                && size < END
+        return size >= LEAST && size < END && hasDigits(value);
+    }
+
+    /// Whether [#digits] takes the size of a number.
+    static boolean hasDigits(double value) {
+        double size = Math.abs(value);
+        return size >= 1e-6
+                && size < 0x1p49
                 && (Double.doubleToRawLongBits(value) & (HIDDEN_BIT - 1)) != 0;
+    }
+
+    /// How many places behind the point the last of the [#digits] stands.
+    static int places(double value) {
+        return ((shift(value) * 1_233) >> 12) + 1; // of the first power of ten above 2^shift
+    }
+
+    /// Perhaps with zeros at the end.
+    ///
+    /// @param value positive
+    static long digits(double value) {
+        long significand = (Double.doubleToRawLongBits(value) & (HIDDEN_BIT - 1)) | HIDDEN_BIT;
+        int places = places(value);
+        return closest(significand, shift(value) - places, FIVES[places]);
+    }
+
+    private static int shift(double value) {
+        return EXPONENT_BIAS - (int) (Double.doubleToRawLongBits(value) >>> FRACTION_BITS);
     }
 
     /// Returns a number whose digits are a 1 and then those behind the point, perhaps with zeros at
@@ -38,11 +68,8 @@ final class ShortestDecimal {
     ///
     /// @param value positive, and [covered][#covers]
     static long fractionBehindOne(double value) {
-        long bits = Double.doubleToRawLongBits(value);
-        long significand = (bits & (HIDDEN_BIT - 1)) | HIDDEN_BIT;
-        int shift = EXPONENT_BIAS - (int) (bits >>> FRACTION_BITS);
-        long scale = TENS[((shift * 1_233) >> 12) + 1]; // the first power of ten above 2^shift
-        return scale + closest(significand, shift, scale) - ((long) value) * scale;
+        long scale = TENS[places(value)];
+        return scale + digits(value) - ((long) value) * scale;
     }
 
     /// Of the integers that are read back as `scale * significand / 2^shift`, returns the one that

@@ -10,19 +10,31 @@ import terrane.query.promql.histogram.BoundedBucket;
 import terrane.query.result.JsonBuffer;
 
 import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.exc.JacksonIOException;
 
+import java.io.IOException;
+import java.io.OutputStream;
 import java.math.BigDecimal;
-import java.nio.charset.StandardCharsets;
 
 /// Writes the series of a query's result as Prometheus' API does.
 @NullMarked
 final class SeriesJson {
-    /// Of the points that are passed to the generator together.
-    private static final int TEXT_BYTES_MAX = 1 << 15;
+    /// So many are passed on together: more than the steps that a query may have.
+    private static final int POINTS_MAX = 12_000;
+
+    private static final byte[] BETWEEN = {'"', ']', ',', '['};
 
     private final JsonGenerator json;
     private final JsonBuffer text = new JsonBuffer();
 
+    /// For some times the text before each value, from the end of the previous one on.
+    private final JsonBuffer starts = new JsonBuffer();
+
+    private int[] startPlaces = new int[0];
+    private long[] knownTimes = new long[0];
+    private int knownFrom;
+
+    /// @param json writes to an [OutputStream]
     SeriesJson(JsonGenerator json) {
         this.json = json;
     }
@@ -64,39 +76,65 @@ final class SeriesJson {
     }
 
     /// Nearly all of a reply is points, so they are written as finished text.
+    @SuppressWarnings("ArrayEquals") // the series of a result share the array of their steps
     void points(RawSeries series) {
         long[] times = series.times();
-        double[] values = series.values();
-        int valueFrom = 0;
-        int valueLength = 0;
-        for (int i = 0; i < times.length; i++) {
-            if (SampleSink.isAbsent(values[i])) {
-                continue;
+        for (int from = 0; from < times.length; from += POINTS_MAX) {
+            int count = Math.min(POINTS_MAX, times.length - from);
+            if (from != knownFrom || !times.equals(knownTimes)) {
+                writeStarts(times, from, count);
             }
-            boolean isFirst = text.size() == 0;
-            time(text.raw(isFirst ? "[" : ",["), times[i]).raw(",\"");
-            if (!isFirst
-                    && Double.compare(values[i], values[i - 1]) == 0
-                    && !Double.isNaN(values[i])) {
-                text.raw(text.bytes(), valueFrom, valueLength);
-            } else {
-                valueFrom = text.size();
-                PromValues.write(values[i], text);
-                valueLength = text.size() - valueFrom;
-            }
-            if (text.raw("\"]").size() >= TEXT_BYTES_MAX) {
-                passText();
-            }
+            writePoints(series.values(), from, count);
+            passText();
         }
-        passText();
     }
 
-    private void passText() {
-        if (text.size() > 0) {
-            json.writeRawValue(
-                    new String(text.bytes(), 0, text.size(), StandardCharsets.ISO_8859_1));
-            text.cut(0);
+    private void writeStarts(long[] times, int from, int count) {
+        knownTimes = times;
+        knownFrom = from;
+        starts.cut(0);
+        startPlaces = new int[count + 1];
+        for (int i = 0; i < count; i++) {
+            time(starts.raw(BETWEEN), times[from + i]).raw(',').raw('"');
+            startPlaces[i + 1] = starts.size();
         }
+    }
+
+    private void writePoints(double[] values, int from, int count) {
+        long lastBits = Double.doubleToRawLongBits(SampleSink.ABSENT);
+        int lastFrom = 0;
+        int lastLength = 0;
+        for (int i = 0; i < count; i++) {
+            double value = values[from + i];
+            if (SampleSink.isAbsent(value)) {
+                continue;
+            }
+            text.raw(starts.bytes(), startPlaces[i], startPlaces[i + 1] - startPlaces[i]);
+            if (Double.doubleToRawLongBits(value) == lastBits) {
+                text.raw(text.bytes(), lastFrom, lastLength);
+            } else {
+                lastBits = Double.doubleToRawLongBits(value);
+                lastFrom = text.size();
+                PromValues.write(value, text);
+                lastLength = text.size() - lastFrom;
+            }
+        }
+    }
+
+    /// The generator would encode each character again, so it writes only the first one.
+    private void passText() {
+        if (text.size() == 0) {
+            return;
+        }
+        text.raw('"').raw(']');
+        json.writeRawValue("[").flush();
+        try {
+            ((OutputStream) json.streamWriteOutputTarget())
+                    .write(text.bytes(), BETWEEN.length, text.size() - BETWEEN.length);
+        } catch (IOException e) {
+            throw JacksonIOException.construct(e);
+        }
+        text.cut(0);
     }
 
     private static JsonBuffer time(JsonBuffer out, long millis) {
