@@ -23,6 +23,7 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
@@ -52,6 +53,11 @@ public final class CatalogCache implements TableLookup, AutoCloseable {
 
     /// One refresh at a time: a thousand waiting requests need one reply from the metasrv.
     private final ReentrantLock refreshing = new ReentrantLock();
+
+    private final AtomicLong begunRefreshes = new AtomicLong();
+
+    /// The number of the last one that has succeeded. Guarded by [#refreshing].
+    private long lastRefresh;
 
     private final Thread loop;
     private final ClusterLevel level;
@@ -99,9 +105,15 @@ public final class CatalogCache implements TableLookup, AutoCloseable {
     /// @throws TerraneException if no metasrv answers in time
     public void refresh(Duration atMost) throws InterruptedException {
         long before = clock.nanosAfter(atMost);
+        long earlier = begunRefreshes.get();
         refreshing.lockInterruptibly();
         try {
-            merge(fetcher.fetch(version(), Duration.ZERO, () -> clock.until(before)));
+            // A fetch that has begun after this call serves all who waited for it.
+            if (lastRefresh <= earlier) {
+                long number = begunRefreshes.incrementAndGet();
+                merge(fetcher.fetch(version(), Duration.ZERO, () -> clock.until(before)));
+                lastRefresh = number;
+            }
         } finally {
             refreshing.unlock();
         }

@@ -63,7 +63,7 @@ public final class MetasrvClient {
         FrontendRequest<R> current = request;
         boolean unknown = false;
         boolean hasFailed = false;
-        TerraneException last = noLeader(null);
+        TerraneException last = null;
         while (!clock.passed(deadline)) {
             var target = next;
             long began = clock.nanos();
@@ -91,12 +91,15 @@ public final class MetasrvClient {
                 current = again;
                 unknown = true;
             } catch (InterruptedException e) {
-                throw hasFailed ? InterruptedOutage.of(e, noReply(last)) : e;
+                throw hasFailed && last != null ? InterruptedOutage.of(e, noReply(last)) : e;
             }
             hasFailed = true;
             rotate(target);
             InterruptedOutage.sleep(
                     clock, shorter(RETRY_DELAY, clock.until(deadline)), noReply(last));
+        }
+        if (last == null) {
+            throw noLeader(null);
         }
         throw unknown ? uncertain(last) : last;
     }
