@@ -88,6 +88,46 @@ final class DeltaRuns {
         }
     }
 
+    /// Reads only the numbers from one place on.
+    void read(int from, int[] into, int count) {
+        int value = 0;
+        for (int at = -from; at < count; ) {
+            long token = varlong();
+            int delta = delta(token);
+            int end = Math.min(count, at + ((token & 1) == 0 ? 1 : RUN_MIN + varint()));
+            int skipped = Math.max(0, Math.min(end, 0) - at);
+            value += skipped * delta;
+            for (at += skipped; at < end; at++) {
+                value += delta;
+                into[at] = value;
+            }
+        }
+    }
+
+    /// Some neighbouring places.
+    record Places(int from, int end) {}
+
+    /// From the first to the last number that a set has; empty if it has none.
+    Places find(BitSet set, int count) {
+        int from = count;
+        int end = 0;
+        int value = 0;
+        for (int at = 0; at < count; ) {
+            long token = varlong();
+            int delta = delta(token);
+            int length = (token & 1) == 0 ? 1 : RUN_MIN + varint();
+            int step = delta == 0 ? length : 1;
+            for (int behind = at + length; at < behind; at += step) {
+                value += delta;
+                if (set.get(value)) {
+                    from = Math.min(from, at);
+                    end = at + step;
+                }
+            }
+        }
+        return new Places(Math.min(from, end), end);
+    }
+
     /// Reads ascending numbers into a set.
     void addTo(BitSet set, int count) {
         int value = 0;

@@ -36,6 +36,10 @@ final class FileSearch {
     private final BitSet isDecoded = new BitSet();
     private final int[] columnPositions;
     private byte[] page = new byte[0];
+
+    /// Which series of the page are decoded: the first, and how many.
+    private int firstSeries;
+
     private int pageSeries;
 
     /// @param named the codes of the values that a condition names, as pages of series have them
@@ -186,6 +190,7 @@ final class FileSearch {
         }
         int firstRow = in.varint();
         columnPositions[values.length] = in.position();
+        narrowPage();
         if (labels != null) {
             addAdmitted(labels, firstRow);
             return;
@@ -193,6 +198,21 @@ final class FileSearch {
         for (int series = 0; series < pageSeries; series++) {
             if (meetsConditions(series)) {
                 add(series, firstRow);
+            }
+        }
+    }
+
+    /// The series are sorted by their first tag, so a condition on it mostly leaves neighbours.
+    private void narrowPage() {
+        firstSeries = 0;
+        for (var codes : conditions) {
+            if (codes.tag() == 0 && !codes.isNegated()) {
+                var places =
+                        new DeltaRuns(page, columnPositions[0]).find(codes.named(), pageSeries);
+                // The series before them fails the condition, but says where their rows begin.
+                firstSeries = Math.max(0, places.from() - 1);
+                pageSeries = places.end() - firstSeries;
+                return;
             }
         }
     }
@@ -213,7 +233,8 @@ final class FileSearch {
             if (decoded[column].length < pageSeries) {
                 decoded[column] = new int[pageSeries];
             }
-            new DeltaRuns(page, columnPositions[column]).read(decoded[column], pageSeries);
+            new DeltaRuns(page, columnPositions[column])
+                    .read(firstSeries, decoded[column], pageSeries);
             isDecoded.set(column);
         }
         return decoded[column];

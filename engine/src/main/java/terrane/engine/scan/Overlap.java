@@ -167,6 +167,36 @@ final class Overlap {
         return joined;
     }
 
+    /// What [#join] makes of the [#groups], with memtables, if that is one group. Much faster.
+    ///
+    /// @param files those with a time in the range
+    /// @return empty if the files are too many, or there is no source
+    static Optional<Group> joinAll(
+            TimeRange times,
+            List<SourceFile> files,
+            List<MemtableSnapshot> memtables,
+            long filesMax) {
+        long from = Long.MAX_VALUE;
+        long to = Long.MIN_VALUE;
+        for (var source : files) {
+            from = Math.min(from, source.file().minTime());
+            to = Math.max(to, source.file().maxTime());
+        }
+        var numbers = new ArrayList<Integer>();
+        for (int i = 0; i < memtables.size(); i++) {
+            var own = clip(times, memtables.get(i).times());
+            if (!own.isEmpty()) {
+                numbers.add(i);
+                from = Math.min(from, own.from());
+                to = Math.max(to, own.to());
+            }
+        }
+        var all = clip(times, new TimeRange(from, to));
+        return all.isEmpty() || files.size() > Math.min(JOINED_FILES_MAX, filesMax)
+                ? Optional.empty()
+                : Optional.of(new Group(all, files, numbers));
+    }
+
     private static boolean isAdjacent(Part earlier, Part later) {
         return earlier.times().to() + 1 == later.times().from();
     }

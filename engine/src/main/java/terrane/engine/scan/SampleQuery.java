@@ -39,7 +39,10 @@ final class SampleQuery implements AutoCloseable {
     private final RegionEngine.RegionSources region;
     private final SampleSink first;
     private final FileCaches files;
-    private final List<Overlap.Group> groups;
+
+    /// Those with a wanted time.
+    private final List<SourceFile> sources = new ArrayList<>();
+
     private final SeriesRequest series;
 
     private final int threads = Math.min(THREADS_MAX, Runtime.getRuntime().availableProcessors());
@@ -69,7 +72,11 @@ final class SampleQuery implements AutoCloseable {
         this.region = region;
         this.first = first;
         this.files = files;
-        this.groups = Overlap.groups(request.times(), region.files(), region.memtables());
+        for (var source : region.files()) {
+            if (source.file().times().overlaps(request.times())) {
+                sources.add(source);
+            }
+        }
         this.series = SeriesRequest.of(request, region.schema());
     }
 
@@ -136,7 +143,8 @@ final class SampleQuery implements AutoCloseable {
         var all = new SeriesBounds.Search(series.tagConditions(), first.choice());
         boolean listsBesideDeletes =
                 series.columns().size() == 1
-                        && groups.stream().anyMatch(group -> group.hasDeletes(region.memtables()));
+                        && groups().stream()
+                                .anyMatch(group -> group.hasDeletes(region.memtables()));
         if (!SeriesFilter.hasLabels(region.schema())
                 || !(listsBesideDeletes || first instanceof PresenceSink)) {
             return Optional.of(all);
@@ -237,11 +245,9 @@ final class SampleQuery implements AutoCloseable {
     /// 1.
     private long tagBytesOfFile(SeriesSelector selector) throws IOException {
         SourceFile largest = null;
-        for (var group : groups) {
-            for (var source : group.files()) {
-                if (largest == null || source.file().sizeBytes() > largest.file().sizeBytes()) {
-                    largest = source;
-                }
+        for (var source : sources) {
+            if (largest == null || source.file().sizeBytes() > largest.file().sizeBytes()) {
+                largest = source;
             }
         }
         var found =
@@ -256,11 +262,24 @@ final class SampleQuery implements AutoCloseable {
 
     private List<SeriesSlice> slices(SeriesSelector selector, long filesMax) {
         var slices = new ArrayList<SeriesSlice>();
-        for (var part : Overlap.join(groups, SeriesFilter.hasLabels(region.schema()), filesMax)) {
+        for (var part : parts(filesMax)) {
 
             slices.addAll(RowScanner.slices(part, region.memtables(), selector));
         }
         return slices;
+    }
+
+    private List<Overlap.Group> parts(long filesMax) {
+        if (!SeriesFilter.hasLabels(region.schema())) {
+            return Overlap.join(groups(), false, filesMax);
+        }
+        return Overlap.joinAll(request.times(), sources, region.memtables(), filesMax)
+                .map(List::of)
+                .orElseGet(() -> Overlap.join(groups(), true, filesMax));
+    }
+
+    private List<Overlap.Group> groups() {
+        return Overlap.groups(request.times(), sources, region.memtables());
     }
 
     @Override

@@ -18,6 +18,9 @@ import java.util.List;
 public record RegionPart(RegionId region, PartitionExpr share, ScanRequest rows) {
     /// The regions of a table that may have such rows.
     public static List<RegionPart> of(Table table, ScanRequest rows) {
+        if (table.partitions().regionCount() == 1) {
+            return List.of(new RegionPart(table.regionAt(0), table.partitions().share(0), rows));
+        }
         return Arrays.stream(new RegionPruner(table).mayHold(rows.predicates()))
                 .mapToObj(place ->
                         new RegionPart(

@@ -69,10 +69,12 @@ public record MetricCatalog(TableLookup tables, String schema) {
     }
 
     private static Optional<String> value(List<LabelMatcher> matchers, Set<String> names) {
-        return matchers.stream()
-                .filter(each -> each.isEquality() && names.contains(each.name()))
-                .map(LabelMatcher::value)
-                .findFirst();
+        for (var each : matchers) {
+            if (each.isEquality() && names.contains(each.name())) {
+                return Optional.of(each.value());
+            }
+        }
+        return Optional.empty();
     }
 
     /// The table whose name a selector has.
@@ -88,6 +90,9 @@ public record MetricCatalog(TableLookup tables, String schema) {
     ///
     /// @throws TerraneException.Rejected if they are too many for one request to a datanode
     public List<CatalogObject.LogicalTable> logical(List<LabelMatcher> matchers) {
+        if (name(matchers).isPresent()) {
+            return candidates(matchers).toList();
+        }
         var found = new ArrayList<CatalogObject.LogicalTable>();
         long bytes = 0;
         for (var left = candidates(matchers).iterator(); left.hasNext(); ) {

@@ -127,6 +127,12 @@ public enum Accumulator {
             addToSums(state, values, from, to);
             return;
         }
+        if (this == COUNT || this == GROUP) {
+            for (int step = from; step < to; step++) {
+                state[step] += isAbsent(values[step]) ? 0 : 1;
+            }
+            return;
+        }
         for (int step = from; step < to; step++) {
             double value = values[step];
             if (!isAbsent(value)) {

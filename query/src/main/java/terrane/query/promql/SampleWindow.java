@@ -407,6 +407,9 @@ final class SampleWindow {
     /// As [#behind(int, long)]. Samples are mostly evenly spaced, so the last step tells about
     /// where that one is.
     private int behind(int from, int guess, long time) {
+        if (guess > 0 && guess < count && times[guess - 1] <= time && time < times[guess]) {
+            return guess;
+        }
         int before = Math.min(guess, count) - 2;
         return behind(before > from && times[before] <= time ? before + 1 : from, time);
     }

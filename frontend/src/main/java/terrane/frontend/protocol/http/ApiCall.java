@@ -152,7 +152,12 @@ public final class ApiCall {
     }
 
     public Optional<String> parameter(String name) {
-        return parameters(name).stream().filter(text -> !text.isEmpty()).findFirst();
+        for (var text : parameters(name)) {
+            if (!text.isEmpty()) {
+                return Optional.of(text);
+            }
+        }
+        return Optional.empty();
     }
 
     public List<String> parameters(String name) {
@@ -175,7 +180,10 @@ public final class ApiCall {
 
     /// A parameter that counts something; 0 if it is missing.
     public long count(String name) {
-        var text = parameter(name).orElse("0");
+        var text = parameter(name).orElse(null);
+        if (text == null) {
+            return 0;
+        }
         if (!text.matches("[0-9]{1,18}")) {
             throw TerraneException.rejected(
                     ErrorCode.INVALID_ARGUMENT,

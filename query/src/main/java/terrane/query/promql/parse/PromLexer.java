@@ -51,6 +51,15 @@ final class PromLexer {
         return kind != Kind.STRING && text.equalsIgnoreCase(word);
     }
 
+    boolean isAtAny(String... words) {
+        for (var word : words) {
+            if (isAt(word)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     boolean isBefore(char next) {
         return query.substring(end).stripLeading().indexOf(next) == 0;
     }
@@ -72,7 +81,9 @@ final class PromLexer {
     /// Moves to the next token, and returns the text of the one before.
     String advance() {
         var before = text;
-        read(BLANKS);
+        if (end < query.length() && (query.charAt(end) <= ' ' || query.charAt(end) == '#')) {
+            read(BLANKS);
+        }
         begin = end;
         if (end == query.length()) {
             kind = Kind.END;
@@ -80,7 +91,10 @@ final class PromLexer {
         } else if ("\"'`".indexOf(query.charAt(end)) >= 0) {
             kind = Kind.STRING;
             text = string(query.charAt(end++));
-        } else if (read(NUMBER)) {
+        } else if ("(){},".indexOf(query.charAt(end)) >= 0) {
+            kind = Kind.SYMBOL;
+            text = query.substring(begin, ++end);
+        } else if (query.charAt(end) <= '9' && read(NUMBER)) {
             kind = Kind.NUMBER;
         } else if (!(isInBrackets && query.charAt(end) == ':') && read(WORD)) {
             kind = Kind.WORD;
@@ -106,6 +120,12 @@ final class PromLexer {
 
     /// Escapes may be single bytes of a character.
     private String string(char quote) {
+        for (int at = end; at < query.length() && isPlain(query.charAt(at)); at++) {
+            if (query.charAt(at) == quote) {
+                end = at + 1;
+                return query.substring(begin + 1, at);
+            }
+        }
         var bytes = new ByteArrayOutputStream();
         while (end < query.length() && (quote == '`' || query.charAt(end) != '\n')) {
             int next = query.codePointAt(end);
@@ -120,6 +140,10 @@ final class PromLexer {
             bytes.writeBytes(Character.toString(next).getBytes(StandardCharsets.UTF_8));
         }
         throw error("unterminated quoted string");
+    }
+
+    private static boolean isPlain(char next) {
+        return next != '\\' && next != '\n' && !Character.isSurrogate(next);
     }
 
     private String decode(byte[] bytes) {

@@ -23,7 +23,6 @@ import terrane.query.promql.PromOperator;
 import terrane.query.promql.PromValues;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
@@ -31,6 +30,7 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -45,6 +45,9 @@ public final class PromParser {
 
     /// Go's durations end there.
     private static final double DURATION_SECONDS_MAX = Long.MAX_VALUE / 1e9;
+
+    private static final Pattern NOT_DECIMAL =
+            Pattern.compile("0[xX]\\p{XDigit}{1,15}|0[0-7]{1,20}");
 
     private final PromLexer lexer;
     private final TimeRange times;
@@ -133,9 +136,12 @@ public final class PromParser {
     }
 
     Optional<PromOperator> operator(int precedence) {
-        return Arrays.stream(PromOperator.values())
-                .filter(each -> each.precedence >= precedence && lexer.isAt(each.symbol))
-                .findFirst();
+        for (var each : PromOperator.values()) {
+            if (each.precedence >= precedence && lexer.isAt(each.symbol)) {
+                return Optional.of(each);
+            }
+        }
+        return Optional.empty();
     }
 
     private PromExpr unary() {
@@ -220,8 +226,7 @@ public final class PromParser {
         }
         var left = OptionalDouble.empty();
         var right = OptionalDouble.empty();
-        while (Stream.of("fill", "fill_left", "fill_right").anyMatch(lexer::isAt)
-                && lexer.isBefore('(')) {
+        while (lexer.isAtAny("fill", "fill_left", "fill_right") && lexer.isBefore('(')) {
             var side = lexer.advance();
             var value = OptionalDouble.of(constant(primary()));
             left = side.equalsIgnoreCase("fill_right") ? left : value;
@@ -281,7 +286,7 @@ public final class PromParser {
 
     double number(String written) {
         var text = written.replace("_", "");
-        if (text.matches("0[xX]\\p{XDigit}{1,15}|0[0-7]{1,20}")) {
+        if (text.startsWith("0") && NOT_DECIMAL.matcher(text).matches()) {
             return Long.decode(text).doubleValue();
         }
         return PromValues.seconds(text)
@@ -297,7 +302,7 @@ public final class PromParser {
             return call(lower.equals("min") || lower.equals("max") ? lower + "_of" : lower);
         }
         var aggregation = Signatures.aggregation(lower);
-        if (aggregation.isPresent() && Stream.of("(", "by", "without").anyMatch(lexer::isAt)) {
+        if (aggregation.isPresent() && lexer.isAtAny("(", "by", "without")) {
             var before = grouping("by", "without");
             var arguments = arguments(lower, aggregation.get());
             return new Aggregation(
@@ -368,7 +373,7 @@ public final class PromParser {
         if (isQuoted && (lexer.isAt(",") || lexer.isAt("}"))) {
             return LabelMatcher.equal(Labels.NAME, name);
         }
-        if (Stream.of("=", "!=", "=~", "!~").noneMatch(lexer::isAt)) {
+        if (!lexer.isAtAny("=", "!=", "=~", "!~")) {
             throw lexer.unexpected("one of =, !=, =~, !~");
         }
         var operator = lexer.advance();
@@ -383,7 +388,7 @@ public final class PromParser {
     private PromExpr modified(PromExpr operand, boolean isBracketed) {
         var result = operand;
         boolean isBare = !isBracketed;
-        while (Stream.of("[", "offset", "@", "anchored", "smoothed").anyMatch(lexer::isAt)) {
+        while (lexer.isAtAny("[", "offset", "@", "anchored", "smoothed")) {
             if (lexer.accept("[")) {
                 result = ranged(result, isBare);
                 isBare = true;
