@@ -41,9 +41,7 @@ final class LastRowQuery {
     /// @param slice all sources with rows of the query's times
     LastRowQuery(LastRowPiece piece, SeriesRequest request, SeriesSlice slice, FileCaches files) {
         this.request = request;
-        // An empty part of a memtable has the identity of the next one.
-        var memtables = slice.memtables().stream().filter(each -> each.batchCount() > 0).toList();
-        this.slice = new SeriesSlice(slice.times(), slice.files(), memtables, false);
+        this.slice = slice.withoutBlocks();
         this.files = files;
         this.wanted = new WantedSeries(SeriesSelector.of(request, files));
         var filters =

@@ -275,7 +275,7 @@ public final class Memtable {
         }
         boolean isBack = last.lastTime < newest && batch.times.from() >= newest;
         boolean isFull = parts.size() == PARTS_MAX;
-        if (isFull) {
+        if (isFull || last.firstBatch == number) {
             last.add(rows, batch, times, series.count());
         } else if (isBack || !last.addLater(rows, batch, times, series.count())) {
             parts.add(new Part(number));

@@ -307,4 +307,23 @@ class MemtableTest {
         assertThat(count).isEqualTo(snapshot.rowCount());
         return count;
     }
+
+    @Test
+    void aFirstRecordWithLateRowsLeavesNoEmptyPart() {
+        var memtable = new Memtable(SCHEMA);
+        var same =
+                new ColumnValues.Bytes(
+                        1,
+                        ColumnType.STRING,
+                        Optional.empty(),
+                        new byte[][] {utf8("a")},
+                        new int[2]);
+        memtable.append(new WalOffset(1), batch(2, same, times(2, 1)));
+        memtable.append(new WalOffset(2), batch(2, same, times(3, 4)));
+
+        var parts = memtable.snapshots();
+        assertThat(parts).extracting(MemtableSnapshot::rowCount).containsExactly(2L, 2L);
+        assertThat(parts).extracting(MemtableSnapshot::isUnique).containsExactly(false, true);
+        assertThat(parts).extracting(MemtableSnapshot::identity).doesNotHaveDuplicates();
+    }
 }
