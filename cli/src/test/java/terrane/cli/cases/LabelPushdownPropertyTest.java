@@ -221,4 +221,30 @@ class LabelPushdownPropertyTest {
         assertThat(answer.error()).as(sql).isEmpty();
         return answer;
     }
+
+    /// Each day has a file and new series, so a range cannot keep the groups of all days.
+    @Test
+    void rangesFollowALargeMetricThroughAllItsFiles(CaseCluster cluster) throws Exception {
+        try (var session = cluster.open("label_chains")) {
+            create(session);
+            run(
+                    session,
+                    "INSERT INTO metric (ts, v, a, c) SELECT to_timestamp(d * 864000), d, 'a' || i,"
+                        + " 'c' || d % 3 FROM range(66000) r(i), range(5) s(d)");
+            run(session, "ADMIN flush_table('phy')");
+            var answers =
+                    Map.of(
+                            "SELECT sum(v) AS v FROM metric GROUP BY a", "| 66000 | 660000.0 |",
+                            "SELECT sum(v) AS v FROM metric GROUP BY a, c", "| 198000 | 660000.0 |",
+                            "SELECT DISTINCT ON (a, c) v FROM metric ORDER BY a, c, ts DESC",
+                                    "| 198000 | 594000.0 |");
+            for (var each : answers.entrySet()) {
+                var query = "SELECT count(*), sum(v) FROM (" + each.getKey() + ")";
+                assertThat(run(session, query).rows()).as(query).containsExactly(each.getValue());
+                assertThat(run(session, "EXPLAIN ANALYZE " + query).rows().getFirst())
+                        .as(query)
+                        .contains("| PUSHDOWN");
+            }
+        }
+    }
 }

@@ -1,5 +1,8 @@
 package terrane.core.scan;
 
+import terrane.core.table.Column;
+import terrane.core.table.TableSchema;
+
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -74,6 +77,21 @@ public record PieceRequest(
 
     public boolean hasGroups() {
         return shape instanceof Shape.Grouped || shape instanceof Shape.TopOfGroups;
+    }
+
+    /// Whether a series has one group of a few values, however many its rows are.
+    public boolean hasOnlySeriesGroups(TableSchema schema) {
+        var tags = schema.tags().stream().map(Column::id).toList();
+        if (shape instanceof Shape.TopOfGroups(var columnIds, var spans, var top, _)) {
+            return spans.isEmpty() && top.count() <= 2 && tags.containsAll(columnIds);
+        }
+        return shape instanceof Shape.Grouped(var keys, var spans, _)
+                && spans.isEmpty()
+                && !hasRanks()
+                && keys.stream()
+                        .flatMap(RowExpr::parts)
+                        .noneMatch(part ->
+                                part instanceof RowExpr.Stored(int id) && !tags.contains(id));
     }
 
     public boolean hasRanks() {

@@ -37,6 +37,23 @@ final class RowBlock {
     /// See [#filter].
     private @Nullable RowVector filter;
 
+    /// What [#unpack] has returned last, and for which tag and place.
+    private byte[] unpacked = new byte[0];
+
+    private SeriesTable.@Nullable TagView unpackedTag;
+    private int unpackedPlace;
+
+    /// A value of a tag. Each label of a series asks for the same one.
+    @SuppressWarnings("ReferenceEquality")
+    byte[] unpack(SeriesTable.TagView tag, int place) {
+        if (tag != unpackedTag || place != unpackedPlace) {
+            unpacked = tag.value(place);
+            unpackedTag = tag;
+            unpackedPlace = place;
+        }
+        return unpacked;
+    }
+
     /// Goes to a series, of which only the tags may be read.
     void moveTo(SeriesTable.View view, int seriesNumber) {
         series = view;

@@ -71,7 +71,7 @@ final class TagMemo {
             return into.nulls(block.count());
         }
         if (!source.known().get(at)) {
-            source.results()[at] = function.applyAsLong(tag.value(at));
+            source.results()[at] = function.applyAsLong(block.unpack(tag, at));
             source.known().set(at);
         }
         return into.constant(block.count(), source.results()[at]);

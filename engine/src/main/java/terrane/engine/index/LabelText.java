@@ -6,6 +6,9 @@ import terrane.core.cardinality.SeriesHash;
 import terrane.core.rows.Dictionary;
 
 import java.io.ByteArrayOutputStream;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -19,6 +22,9 @@ import java.util.function.Function;
 public final class LabelText {
     private static final byte SEPARATOR = (byte) 0xFF;
     private static final int ESCAPE_BYTES = 6;
+    private static final long ONES = 0x0101_0101_0101_0101L;
+    private static final VarHandle WORDS =
+            MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
     private byte[] text = new byte[0];
     private int position;
@@ -131,13 +137,42 @@ public final class LabelText {
     /// The key of one label of a text; null if it has no such label.
     byte @Nullable [] find(byte[] json, byte[] prefix) {
         begin(json);
-        while (advance()) {
+        while (skipOthers(prefix[0]) && advance()) {
             if (keyLength > prefix.length
                     && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length)) {
                 return key();
             }
         }
         return null;
+    }
+
+    /// Goes before the next label whose name may begin with a byte.
+    ///
+    /// @return false at the end
+    private boolean skipOthers(byte first) {
+        while (position < text.length
+                && text[position] != first
+                && text[position] != '\\'
+                && text[position] != '"') {
+            position = nextQuote(nextQuote(position) + 3) + 3;
+        }
+        return position < text.length;
+    }
+
+    /// Looks at eight bytes at a time.
+    private int nextQuote(int from) {
+        int at = from;
+        for (; at + Long.BYTES <= text.length; at += Long.BYTES) {
+            long word = (long) WORDS.get(text, at) ^ ('"' * ONES);
+            long zeros = (word - ONES) & ~word & (ONES << 7);
+            if (zeros != 0) {
+                return at + Long.numberOfTrailingZeros(zeros) / Byte.SIZE;
+            }
+        }
+        while (at < text.length && text[at] != '"') {
+            at++;
+        }
+        return at;
     }
 
     /// A hash of the values that a text has for some labels. It is the same in every release.

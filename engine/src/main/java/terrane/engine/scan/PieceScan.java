@@ -51,6 +51,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /// Answers one [PieceRequest]: divides the region into tasks, which several threads take one by
@@ -75,6 +76,10 @@ final class PieceScan {
     /// Of a [LabelRange]: their labels take about 5 MB in each file.
     private static final int RANGE_SERIES = 1 << 15;
 
+    /// With more groups, new series have come over time, and a thread leaves the rest of its
+    /// slices.
+    private static final int CHAIN_GROUPS = RANGE_SERIES + ROUND_GROUPS;
+
     private static final int JOINED_FILES_MAX = 4;
 
     /// Windows read all files again for each share of a range.
@@ -92,6 +97,9 @@ final class PieceScan {
     private final HiddenRows hidden;
     private final List<Task> tasks = new ArrayList<>();
     private final AtomicInteger next = new AtomicInteger();
+
+    /// What is left of tasks whose thread had to send its groups.
+    private final Queue<Task> unfinished = new ConcurrentLinkedQueue<>();
 
     /// About how many rows the tasks have.
     private long rowCount;
@@ -228,7 +236,7 @@ final class PieceScan {
 
     /// Whether all tasks have been taken.
     boolean isOver() {
-        return isPlanned && next.get() >= tasks.size() && reports.isEmpty();
+        return isPlanned && next.get() >= tasks.size() && unfinished.isEmpty() && reports.isEmpty();
     }
 
     /// Judges by the largest file, or else by a memtable. A partition of a window must lie in one
@@ -263,22 +271,43 @@ final class PieceScan {
             ranges.forEach(range ->
                     tasks.add(new Task(TimeRange.ALL, worker -> readWindows(range, worker))));
         } else {
-            var parts = Overlap.groups(request.rows().times(), region.files(), region.memtables());
-            // Only groups need all times.
-            int filesMax = request.hasGroups() ? JOINED_FILES_MAX : 0;
-            var typical = wanted(ranges.getFirst()).selector();
-            for (var part : Overlap.join(parts, true, filesMax)) {
-                for (var slice : RowScanner.slices(part, region.memtables(), typical)) {
-                    ranges.forEach(range ->
-                            tasks.add(
-                                    new Task(
-                                            slice.times(),
-                                            worker -> merge(slice, wanted(range), 0, 1, worker))));
-                }
+            for (var chain : chains(ranges)) {
+                ranges.forEach(range -> tasks.add(rangeTask(range, chain)));
             }
             sortTasks();
         }
         rowCount = (long) tasks.size() * TASK_ROWS;
+    }
+
+    /// The slices that one task reads for its range. Groups need all times, and are sent by each
+    /// task that has found them. So their chains are as long as keeps the processors busy.
+    private List<List<SeriesSlice>> chains(List<LabelRange> ranges) {
+        var parts = Overlap.groups(request.rows().times(), region.files(), region.memtables());
+        var typical = wanted(ranges.getFirst()).selector();
+        var slices = new ArrayList<SeriesSlice>();
+        for (var part : Overlap.join(parts, true, request.hasGroups() ? JOINED_FILES_MAX : 0)) {
+            slices.addAll(RowScanner.slices(part, region.memtables(), typical));
+        }
+        int count = Math.ceilDiv(Runtime.getRuntime().availableProcessors(), ranges.size());
+        int length = request.hasGroups() ? Math.ceilDiv(slices.size(), count) : 1;
+        return (isNewestFirst() ? slices.reversed() : slices)
+                .stream().gather(Gatherers.windowFixed(Math.max(1, length))).toList();
+    }
+
+    private Task rangeTask(LabelRange range, List<SeriesSlice> chain) {
+        int groupsMax = request.hasOnlySeriesGroups(region.schema()) ? CHAIN_GROUPS : ROUND_GROUPS;
+        return new Task(
+                chain.size() == 1 ? chain.getFirst().times() : TimeRange.ALL,
+                worker -> {
+                    var own = wanted(range);
+                    int read = 0;
+                    do {
+                        merge(chain.get(read++), own, 0, 1, worker);
+                    } while (read < chain.size() && worker.seriesGroupCount() <= groupsMax);
+                    if (read < chain.size()) {
+                        unfinished.add(rangeTask(range, chain.subList(read, chain.size())));
+                    }
+                });
     }
 
     private void readWindows(LabelRange range, PieceWorker worker) throws IOException {
@@ -365,13 +394,17 @@ final class PieceScan {
         sortTasks();
     }
 
-    private void sortTasks() {
+    private boolean isNewestFirst() {
         var shape =
                 request.shape() instanceof PieceRequest.Shape.TopOfGroups each
                         ? each.top()
                         : request.shape();
-        if (shape instanceof PieceRequest.Shape.Top(var keys, int _, _)
-                && keys.stream().findFirst().filter(key -> key.isDescending()).isPresent()) {
+        return shape instanceof PieceRequest.Shape.Top(var keys, int _, _)
+                && keys.stream().findFirst().filter(key -> key.isDescending()).isPresent();
+    }
+
+    private void sortTasks() {
+        if (isNewestFirst()) {
             tasks.sort(Comparator.comparingLong((Task task) -> task.times().to()).reversed());
         } else {
             tasks.sort(Comparator.comparingLong(task -> task.times().from()));
@@ -587,10 +620,10 @@ final class PieceScan {
             workers.getFirst().expect(hasRanges ? 0 : rowCount / threadCount());
             // Another region may have returned rows of any partition.
             boolean needsAll = windows.filter(Windows::isReported).isPresent();
-            for (int i = next.getAndIncrement(); i < tasks.size(); i = next.getAndIncrement()) {
-                var worker = tasks.get(i).isFlat() ? workers.getLast() : workers.getFirst();
-                if (needsAll || worker.wants(tasks.get(i).times())) {
-                    tasks.get(i).reading().read(worker);
+            for (var task = take(); task != null; task = take()) {
+                var worker = task.isFlat() ? workers.getLast() : workers.getFirst();
+                if (needsAll || worker.wants(task.times())) {
+                    task.reading().read(worker);
                 }
                 if ((hasRounds() && bytes(parts) >= ROUND_BYTES)
                         || (hasRanges && worker.seriesGroupCount() > ROUND_GROUPS)) {
@@ -612,8 +645,14 @@ final class PieceScan {
         } finally {
             if (hasFailed) {
                 next.set(tasks.size()); // the others stop too
+                unfinished.clear();
             }
         }
+    }
+
+    private @Nullable Task take() {
+        int place = next.getAndIncrement();
+        return place < tasks.size() ? tasks.get(place) : unfinished.poll();
     }
 
     private static long bytes(List<ScanPart> parts) {
