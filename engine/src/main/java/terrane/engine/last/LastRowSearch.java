@@ -207,7 +207,7 @@ public final class LastRowSearch {
     }
 
     private LastRowTable newTable() {
-        return new LastRowTable(piece.tags(), FileCaches.LAST_ROW_BYTES_MAX);
+        return new LastRowTable(piece.tags(), cache.bytesMax());
     }
 
     private Optional<Listed> listShared() throws IOException, InterruptedException {

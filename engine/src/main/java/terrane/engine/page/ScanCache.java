@@ -30,6 +30,10 @@ public final class ScanCache {
         this.entries = new CacheEntries(bytesMax);
     }
 
+    public long bytesMax() {
+        return bytesMax;
+    }
+
     public @Nullable Entry find(Key key) {
         lock.lock();
         try {

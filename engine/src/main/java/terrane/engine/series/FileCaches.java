@@ -19,7 +19,7 @@ import java.util.Optional;
 /// What queries have learned of data files and memtables.
 public final class FileCaches {
     /// A million series take about 60 MB.
-    public static final long LAST_ROW_BYTES_MAX = HeapLimit.of(4L << 30, 12);
+    private static final long LAST_ROW_BYTES_MAX = HeapLimit.of(4L << 30, 12);
 
     /// Ten million rows of ten small integers take 100 MB.
     private static final long BYTES_MAX = HeapLimit.of(8L << 30, 8);
@@ -35,7 +35,7 @@ public final class FileCaches {
     private final DataFileIndexCache indexes = new DataFileIndexCache();
     private final ScanCache pages = new ScanCache(BYTES_MAX);
     private final ScanCache answers = new ScanCache(ANSWER_BYTES_MAX);
-    private final ScanCache lastRows = new ScanCache(LAST_ROW_BYTES_MAX);
+    private final ScanCache lastRows;
     private final SelectionMemory selections = new SelectionMemory();
     private final MemoryLimiter openFiles =
             new MemoryLimiter("open data files", HeapLimit.of(4L << 30, 3));
@@ -49,6 +49,14 @@ public final class FileCaches {
         public long sizeBytes() {
             return footer.sizeBytes() + index.map(FileIndex::sizeBytes).orElse(0L);
         }
+    }
+
+    public FileCaches() {
+        this(LAST_ROW_BYTES_MAX);
+    }
+
+    public FileCaches(long lastRowBytesMax) {
+        this.lastRows = new ScanCache(lastRowBytesMax);
     }
 
     /// What all datanodes of this process use, so that together they take one part of its heap.

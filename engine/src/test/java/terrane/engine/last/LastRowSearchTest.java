@@ -2,6 +2,7 @@ package terrane.engine.last;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -38,6 +39,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 
 /// Queries with any bounds share one cache, and do not come in the order of their snapshots.
@@ -51,7 +53,7 @@ class LastRowSearchTest {
     @TempDir Path folder;
 
     private final Random random = new Random(Long.getLong("terrane.seed", 125));
-    private final FileCaches caches = new FileCaches();
+    private FileCaches caches = new FileCaches();
     private final List<LocalFile> files = new ArrayList<>();
     private final List<Memtable> memtables = new ArrayList<>();
     private final Map<Key, Long> written = new HashMap<>();
@@ -93,6 +95,40 @@ class LastRowSearchTest {
                             random.nextBoolean() ? Long.MAX_VALUE : time()));
         }
         assertThat(sureCount).as("most rows need no other scan").isGreaterThan(step * DEVICES / 2);
+    }
+
+    @Test
+    void aFullTableForgetsEndedDevicesAndElseGivesUp() throws Exception {
+        caches = new FileCaches(200_000);
+        for (step = 1; step <= 12; step++) {
+            check(fileOfNewDevices(1_000), TimeRange.ALL);
+            assertThat(caches.lastRows().sizeBytes()).isBetween(20_000L, 200_000L);
+        }
+        assertThat(find(fileOfNewDevices(20_000), TimeRange.ALL)).isEmpty();
+        assertThat(caches.lastRows().sizeBytes()).isLessThan(20_000);
+        step++;
+        check(fileOfNewDevices(1_000), TimeRange.ALL);
+        assertThat(sureCount).isEqualTo(13_000);
+    }
+
+    /// As if all earlier files had expired.
+    private Snapshot fileOfNewDevices(int count) throws InterruptedException {
+        files.clear();
+        written.clear();
+        var rows = new RowBatchBuilder(1);
+        for (long i = 0; i < count; i++) {
+            var key = new Key(100_000L * step + i, step);
+            rows.addRow();
+            rows.column(1, ColumnType.INT64).put(key.device());
+            rows.column(2, TIME).put(key.time());
+            rows.column(3, ColumnType.INT64).put(i);
+            written.put(key, i);
+        }
+        var memtable = new Memtable(schema);
+        memtable.append(
+                new WalOffset(step), PackedBatch.read(RowBatchCodec.encode(rows.build(), schema)));
+        flush(memtable);
+        return new Snapshot(new SeriesSlice(TimeRange.ALL, files, List.of(), true), written);
     }
 
     private static TableSchema schema(MergeMode mode) {
@@ -146,10 +182,14 @@ class LastRowSearchTest {
             memtables.add(new Memtable(schema));
             return;
         }
+        flush(memtables.removeFirst());
+    }
+
+    private void flush(Memtable memtable) throws InterruptedException {
         try (var writer = new ParquetFlushWriter()) {
             for (var file :
                     writer.write(
-                            memtables.removeFirst().snapshot(),
+                            memtable.snapshot(),
                             schema,
                             List.of(TimeRange.ALL),
                             folder.resolve("flush-" + step))) {
@@ -190,7 +230,8 @@ class LastRowSearchTest {
                                 merged.hasState())));
     }
 
-    private void check(Snapshot snapshot, TimeRange times) throws Exception {
+    private Optional<LastRowSearch.Found> find(Snapshot snapshot, TimeRange times)
+            throws Exception {
         var rows = new ScanRequest(List.of(1, 2, 3), times, List.of(), ScanRequest.NO_LIMIT);
         var newest =
                 new PieceRequest.Shape.Top(
@@ -198,17 +239,18 @@ class LastRowSearchTest {
         var request =
                 new PieceRequest(
                         rows, List.of(), new PieceRequest.Shape.TopOfGroups(List.of(1), newest));
-        var found =
-                new LastRowSearch(
-                                request,
-                                LastRowPiece.of(request, schema).orElseThrow(),
-                                "region",
-                                SeriesRequest.of(rows, schema),
-                                snapshot.sources().part(times),
-                                caches)
-                        .find()
-                        .orElseThrow();
+        return new LastRowSearch(
+                        request,
+                        LastRowPiece.of(request, schema).orElseThrow(),
+                        "region",
+                        SeriesRequest.of(rows, schema),
+                        snapshot.sources().part(times),
+                        caches)
+                .find();
+    }
 
+    private void check(Snapshot snapshot, TimeRange times) throws Exception {
+        var found = find(snapshot, times).orElseThrow();
         var others = found.others().map(each -> ((Predicate.In) each).values()).orElse(List.of());
         var expected = new HashMap<Long, List<Long>>();
         snapshot.rows()
