@@ -136,4 +136,35 @@ class CardinalityTest {
                             "| series_tables | up | pod | 2 | 2 | 1 |");
         }
     }
+
+    @Test
+    void aSplitWithinAMetricChangesNoCount(CaseCluster cluster)
+            throws IOException, InterruptedException {
+        try (var session = cluster.open("tsdb_split")) {
+            for (int metric = 0; metric < 40; metric++) {
+                new PromCommands(session)
+                        .load("LOAD EVERY 1m m%d{job=\"a\",pod=\"0\"} 1".formatted(metric));
+            }
+            session.execute(
+                    "INSERT INTO m0 (job, pod, greptime_timestamp, greptime_value) SELECT 'j' || i"
+                        + " % 7, 'p' || i % 5000, to_timestamp(i), 1 FROM range(6000) r(i)");
+            var form = "start=3000&end=6000";
+            var before = status(session, form).body();
+            assertThat(data(session, form, "newValueCountByLabelName"))
+                    .isEqualTo("[{name:pod,value:2000}]");
+
+            var regions =
+                    "SELECT region_id FROM information_schema.region_peers WHERE table_schema ="
+                        + " database() AND table_name = 'greptime_physical_table'";
+            session.execute(
+                    "ADMIN split_region(%s)"
+                            .formatted(
+                                    Answer.cells(session.run(regions).rows().getFirst()).get(1)));
+            DeleteSeriesTest.awaitRow(session, "SELECT count(*) FROM (" + regions + ")", "| 2 |");
+            assertThat(session.run("EXPLAIN ANALYZE SELECT sum(greptime_value) FROM m0").rows())
+                    .as("both regions have a part")
+                    .hasSize(3);
+            assertThat(status(session, form).body()).isEqualTo(before);
+        }
+    }
 }

@@ -43,16 +43,18 @@ function Counts({status, period, isOneMetric}) {
       ${isOneMetric ? null : html`
         <${Ranking} title="Largest metrics" note="series; click one for its labels" list=${status.seriesCountByMetricName} link=${link}/>
         <${Ranking} title="Growing metrics" note="new series" list=${status.newSeriesCountByMetricName} link=${link}/>`}
-      <${Ranking} title="Largest labels" note="values" list=${status.labelValueCountByLabelName}/>
-      <${Ranking} title="Growing labels" note="new values within one metric" list=${status.newValueCountByLabelName}/>
+      <${Ranking} title="Largest labels" note="values" list=${status.labelValueCountByLabelName} estimated=${status.estimatedLabelNames}/>
+      <${Ranking} title="Growing labels" note="new values within one metric" list=${status.newValueCountByLabelName}
+        estimated=${status.estimatedLabelNames}/>
       <${Ranking} title="Most common values" note="series" list=${status.seriesCountByLabelValuePair}/></div>`;
 }
 
-function Ranking({title, note, list, link}) {
+function Ranking({title, note, list, link, estimated = []}) {
   const shown = list.filter(({name, value}) => value > 0 && (link || !/^__name__(=|$)/.test(name)));
   const top = Math.max(...shown.map(({value}) => value));
   const row = ({name, value}) => html`<tr key=${name}><td class="text">${link ? html`<a href=${link(name)}>${name}</a>` : name}</td>
-    <td class="num">${number(value)}</td><td class="share"><i style=${`width:${100 * value / top}%`}></i></td></tr>`;
+    <td class="num">${estimated.includes(name) ? "≈ " : ""}${number(value)}</td>
+    <td class="share"><i style=${`width:${100 * value / top}%`}></i></td></tr>`;
   return html`<section aria-label=${title}><h2>${title} <small>${note}</small></h2>
     ${shown.length ? html`<table><tbody>${shown.map(row)}</tbody></table>` : html`<p class="empty">None</p>`}</section>`;
 }

@@ -13,6 +13,7 @@ import terrane.core.table.MetricTables;
 import terrane.core.table.Table;
 import terrane.core.table.TableName;
 import terrane.frontend.catalog.RegionPart;
+import terrane.frontend.read.fanout.CountedMetrics;
 import terrane.frontend.session.ReadableTables;
 import terrane.frontend.session.Session;
 import terrane.query.promql.Fragment;
@@ -42,9 +43,6 @@ public final class RegionMetricStore implements MetricStore {
 
     /// Of one selector at a time. A datanode refuses too many.
     private static final int REQUESTS_MAX = 8;
-
-    /// Of one request. So many fit into a message even with the longest names.
-    private static final int COUNTED_METRICS_MAX = 3_000;
 
     private final SelectRunner runner;
     private final SelectRunner.Sources sources;
@@ -219,10 +217,9 @@ public final class RegionMetricStore implements MetricStore {
         var task =
                 new Fragment.Count(
                         new TimeRange(period.from() - earlierMillis, period.to()), period.from());
-        var all = catalog.candidates(matchers).toList();
+
         var cardinality = new Cardinality();
-        for (int from = 0; from < all.size(); from += COUNTED_METRICS_MAX) {
-            var some = all.subList(from, Math.min(all.size(), from + COUNTED_METRICS_MAX));
+        for (var some : CountedMetrics.divide(catalog.candidates(matchers), sources.cache())) {
             var targets = MetricCatalog.targets(some, matchers, sources.cache());
             read(plan(targets, matchers, task), memory).forEach(cardinality::add);
         }

@@ -41,7 +41,8 @@ record TsdbStatusApi(QueryService queries) {
             List<Entry> memoryInBytesByLabelName,
             List<Entry> seriesCountByLabelValuePair,
             List<Entry> newSeriesCountByMetricName,
-            List<Entry> newValueCountByLabelName) {}
+            List<Entry> newValueCountByLabelName,
+            List<String> estimatedLabelNames) {}
 
     void answer(ApiCall call) throws InterruptedException {
         long limit = call.parameter("limit").isEmpty() ? LIMIT_DEFAULT : call.count("limit");
@@ -93,7 +94,8 @@ record TsdbStatusApi(QueryService queries) {
                 top(found.labelBytes(), limit),
                 top(found.pairs(), limit),
                 top(metrics.stream().map(each -> new Entry(each.name(), each.newSeries())), limit),
-                top(newValues, limit));
+                top(newValues, limit),
+                found.estimatedLabels());
     }
 
     private static List<Entry> top(Map<String, Long> counts, long limit) {

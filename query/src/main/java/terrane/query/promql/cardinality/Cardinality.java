@@ -6,11 +6,13 @@ import terrane.query.promql.RawSeries;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// The series of some metrics in a period, and how they differ from those of the period before. Not
 /// thread-safe.
@@ -33,21 +35,10 @@ public final class Cardinality {
     /// @param series those of the metric that have the label
     /// @param newValues the metric had none of these in the period before
     public record LabelOfMetric(
-            String metric, String label, long series, long values, long newValues) {
-        /// For a metric in several regions. These may have the same values, so their number is a
-        /// lower bound.
-        private LabelOfMetric plus(LabelOfMetric other) {
-            return new LabelOfMetric(
-                    metric,
-                    label,
-                    series + other.series,
-                    Math.max(values, other.values),
-                    Math.max(newValues, other.newValues));
-        }
-    }
+            String metric, String label, long series, long values, long newValues) {}
 
     private final Map<String, Metric> metrics = new LinkedHashMap<>();
-    private final Map<List<String>, LabelOfMetric> labels = new LinkedHashMap<>();
+    private final Map<List<String>, List<LabelCounts>> labels = new LinkedHashMap<>();
     private final Map<String, ValueSketch> values = new HashMap<>();
     private final Map<String, Long> bytes = new HashMap<>();
     private final Map<String, Long> pairs = new HashMap<>();
@@ -67,15 +58,8 @@ public final class Cardinality {
             case METRIC ->
                     add(new Metric(metric, (long) counts[0], (long) counts[1], (long) counts[2]));
             case LABEL_OF_METRIC ->
-                    labels.merge(
-                            List.of(metric, label),
-                            new LabelOfMetric(
-                                    metric,
-                                    label,
-                                    (long) counts[0],
-                                    (long) counts[1],
-                                    (long) counts[2]),
-                            LabelOfMetric::plus);
+                    labels.computeIfAbsent(List.of(metric, label), _ -> new ArrayList<>(1))
+                            .add(LabelCounts.decode(counts));
             case LABEL_BYTES -> bytes.merge(label, (long) counts[0], Long::sum);
             case VALUES -> values.merge(label, new ValueSketch(counts), ValueSketch::plus);
             case PAIR ->
@@ -102,7 +86,35 @@ public final class Cardinality {
 
     /// Without `__name__`, in no order.
     public List<LabelOfMetric> labels() {
-        return List.copyOf(labels.values());
+        var all = new ArrayList<LabelOfMetric>();
+        labels.forEach((names, regions) -> {
+            var counts = LabelCounts.join(regions);
+            if (counts.series() > 0) {
+                all.add(
+                        new LabelOfMetric(
+                                names.getFirst(),
+                                names.getLast(),
+                                counts.series(),
+                                counts.values(),
+                                counts.newValues()));
+            }
+        });
+        return all;
+    }
+
+    /// The labels for which a count of values is not exact, sorted.
+    public List<String> estimatedLabels() {
+        return Stream.concat(
+                        labels.entrySet().stream()
+                                .filter(each -> LabelCounts.join(each.getValue()).isEstimate())
+                                .map(each -> each.getKey().getLast()),
+                        values.entrySet().stream()
+                                .filter(each ->
+                                        each.getValue().hashes().length == ValueSketch.HASHES_MAX)
+                                .map(Map.Entry::getKey))
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     /// How many distinct values each label has over all metrics; see [ValueSketch].

@@ -12,7 +12,7 @@ enum CountKind {
     TIMES,
     /// Series, new series, ended series.
     METRIC,
-    /// Series, values, new values.
+    /// [LabelCounts].
     LABEL_OF_METRIC,
     /// The bytes of the name and the value, over all series.
     LABEL_BYTES,

@@ -19,9 +19,6 @@ import java.util.Map;
 /// Counts the labels of series that pass by, each once. It keeps only samples of their values, and
 /// the most common pairs. Not thread-safe.
 final class LabelTally {
-    /// Of one label in one metric. The standard error of more is 1.6 % at most.
-    private static final int VALUES_MAX = (1 << 13) - 1;
-
     private static final int PAIR_BYTES = 160;
 
     private final QueryMemory memory;
@@ -42,7 +39,7 @@ final class LabelTally {
     }
 
     private final class OfMetric {
-        final ValueSample values = new ValueSample(VALUES_MAX, memory);
+        final ValueSample values = new ValueSample(ValueSample.OF_METRIC, memory);
         long series;
     }
 
@@ -103,7 +100,8 @@ final class LabelTally {
         }
     }
 
-    void report(List<RawSeries> result) {
+    void report(boolean sendsSamples, List<RawSeries> result) {
+        names.values().forEach(label -> reportMetrics(label, sendsSamples, result));
         names.values().stream()
                 .filter(label -> label.bytes > 0)
                 .forEach(label -> report(label, result));
@@ -119,14 +117,22 @@ final class LabelTally {
     private static void report(OfName label, List<RawSeries> result) {
         result.add(CountKind.VALUES.of("", label.name, "", label.values.sketch().hashes()));
         result.add(CountKind.LABEL_BYTES.of("", label.name, "", (double) label.bytes));
+    }
+
+    private static void reportMetrics(OfName label, boolean sendsSamples, List<RawSeries> result) {
         label.metrics.forEach((metric, own) -> {
-            if (own.series > 0) {
-                double series = (double) own.series;
-                double added = own.values.count(CURRENT);
-                double values = Math.clamp(added + own.values.count(EARLIER | CURRENT), 1, series);
-                result.add(
-                        CountKind.LABEL_OF_METRIC.of(
-                                metric, label.name, "", series, values, Math.min(added, values)));
+            if (own.series > 0 || sendsSamples) {
+                long added = (long) own.values.count(CURRENT);
+                long all = added + (long) own.values.count(EARLIER | CURRENT);
+                long values = Math.min(Math.max(all, 1), own.series);
+                var counts =
+                        new LabelCounts(
+                                own.series,
+                                values,
+                                Math.min(added, values),
+                                own.values.isPartial(),
+                                sendsSamples ? own.values.export() : new double[0]);
+                result.add(CountKind.LABEL_OF_METRIC.of(metric, label.name, "", counts.encode()));
             }
         });
     }

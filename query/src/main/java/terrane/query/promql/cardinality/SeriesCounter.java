@@ -28,6 +28,9 @@ public final class SeriesCounter implements PresenceSink {
     /// A region reports its most common pairs; so many are about a megabyte.
     static final int PAIRS_MAX = 20_000;
 
+    /// The reply to a request for so few metrics has samples of the values of their labels.
+    public static final int SAMPLED_METRICS_MAX = 32;
+
     private static final int SERIES_BYTES = 28;
 
     // The periods in which a series or a pair has a row.
@@ -69,8 +72,12 @@ public final class SeriesCounter implements PresenceSink {
         memory.add(held - memory.heldBytes());
         var counter = new SeriesCounter(fragment, task, false, memory);
         var result = counter.count(scan);
-        counter.tallyLabels(scan).report(result);
+        counter.tallyLabels(scan).report(counter.sendsSamples(), result);
         return result;
+    }
+
+    private boolean sendsSamples() {
+        return metrics.size() <= SAMPLED_METRICS_MAX;
     }
 
     private List<RawSeries> count(Scan scan) throws InterruptedException {
@@ -277,6 +284,22 @@ public final class SeriesCounter implements PresenceSink {
             }
         }
 
+        /// By the numbers of the labels' names.
+        private Map<Integer, double[]> samples(int[] pairs) {
+            long held = memory.heldBytes();
+            var samples = new HashMap<Integer, ValueSample>();
+            for (int pair : pairs) {
+                samples.computeIfAbsent(
+                                labels.pair(pair).name(),
+                                _ -> new ValueSample(ValueSample.OF_METRIC, memory))
+                        .add(labels.hash(pair), periodsOfPair[pair]);
+            }
+            var exported = new HashMap<Integer, double[]>();
+            samples.forEach((name, sample) -> exported.put(name, sample.export()));
+            memory.add(held - memory.heldBytes());
+            return exported;
+        }
+
         void endMetric(String metric, List<RawSeries> result) {
             QueryMemory.checkInterrupt();
             int added = seriesByPeriods[CURRENT];
@@ -288,11 +311,14 @@ public final class SeriesCounter implements PresenceSink {
                             added + seriesByPeriods[EARLIER | CURRENT],
                             added,
                             seriesByPeriods[EARLIER]));
-            var byName = new TreeMap<Integer, double[]>();
-            for (int pair : pairsOfMetric.build().toArray()) {
+            int[] pairs = pairsOfMetric.build().toArray();
+            var samples = sendsSamples() ? samples(pairs) : Map.<Integer, double[]>of();
+            var byName = new TreeMap<Integer, long[]>();
+            // A value of the earlier period alone is not new in another region.
+            samples.keySet().forEach(name -> byName.put(name, new long[3]));
+            for (int pair : pairs) {
                 if (seriesInMetric[pair] > 0) {
-                    var counts =
-                            byName.computeIfAbsent(labels.pair(pair).name(), _ -> new double[3]);
+                    var counts = byName.computeIfAbsent(labels.pair(pair).name(), _ -> new long[3]);
                     counts[0] += seriesInMetric[pair];
                     counts[1]++;
                     counts[2] += periodsOfPair[pair] == CURRENT ? 1 : 0;
@@ -302,9 +328,13 @@ public final class SeriesCounter implements PresenceSink {
                 periodsOfPair[pair] = 0;
             }
             memory.add(256L * (1 + byName.size()));
-            byName.forEach((name, counts) ->
-                    result.add(
-                            CountKind.LABEL_OF_METRIC.of(metric, labels.name(name), "", counts)));
+            byName.forEach((name, counts) -> {
+                double[] sample = samples.getOrDefault(name, new double[0]);
+                memory.add(8L * sample.length);
+                var all = new LabelCounts(counts[0], counts[1], counts[2], false, sample);
+                result.add(
+                        CountKind.LABEL_OF_METRIC.of(metric, labels.name(name), "", all.encode()));
+            });
             Arrays.fill(seriesByPeriods, 0);
             pairsOfMetric = IntStream.builder();
         }

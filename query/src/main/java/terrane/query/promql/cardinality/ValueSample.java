@@ -9,6 +9,9 @@ import java.util.stream.IntStream;
 /// The values of a label with the least hashes, and the periods in which each has a row. Counts are
 /// exact until it is full, and then estimated from half as many at least. Not thread-safe.
 final class ValueSample {
+    /// For one label in one metric. The standard error of more is 1.6 % at most.
+    static final int OF_METRIC = (1 << 13) - 1;
+
     private static final int EMPTY_BYTES = 512;
     private static final int VALUE_BYTES = 17;
 
@@ -64,6 +67,25 @@ final class ValueSample {
                         .filter(number -> periods[number] == inPeriods)
                         .count();
         return Math.rint(kept * (0x1p63 / (double) bound));
+    }
+
+    boolean isPartial() {
+        return bound < Long.MAX_VALUE;
+    }
+
+    /// First a bound, then a number below it for each value: the start of its hash, and its
+    /// periods.
+    double[] export() {
+        int cut = Long.SIZE - 1 - LabelCounts.SAMPLE_BITS + LabelCounts.PERIOD_BITS;
+        double[] all = new double[1 + hashes.size()];
+        all[0] = (double) (((bound >>> cut) + 1) << LabelCounts.PERIOD_BITS);
+        for (int number = 0; number < hashes.size(); number++) {
+            all[1 + number] =
+                    (double)
+                            (((hashes.key(number) >>> cut) << LabelCounts.PERIOD_BITS)
+                                    + periods[number]);
+        }
+        return all;
     }
 
     ValueSketch sketch() {

@@ -34,7 +34,11 @@ class SeriesCounterTest {
 
     /// Each metric is a region, whose reply goes through the codec.
     private Cardinality count(List<Row> rows, long bytesMax) throws InterruptedException {
-        var all = new Cardinality();
+        return count(rows, bytesMax, new Cardinality());
+    }
+
+    private Cardinality count(List<Row> rows, long bytesMax, Cardinality all)
+            throws InterruptedException {
         var task = new Fragment.Count(new TimeRange(0, 200), SINCE);
         for (var metric : rows.stream().map(Row::metric).distinct().toList()) {
             var source = new Fragment.Source.Physical(new TreeMap<>(Map.of("0:" + metric, metric)));
@@ -134,6 +138,7 @@ class SeriesCounterTest {
         var found = count(rows, 25 << 20);
 
         assertThat(scanCount).isEqualTo(1 + 3);
+        assertThat(found.estimatedLabels()).containsExactly("id");
         assertThat(found.metrics())
                 .containsExactly(new Cardinality.Metric("m", 140_000, 100_000, 20_000));
         assertThat(found.valueCounts()).isEqualTo(exact.valueCounts());
@@ -157,5 +162,37 @@ class SeriesCounterTest {
                 ValueSketch.of(
                         LongStream.range(100_000, 300_000).map(i -> SeriesHash.of("id" + i)));
         assertThat(first.plus(second).count()).isCloseTo(300_000, withinPercentage(1.5));
+    }
+
+    /// The first region is too large for its memory, and the last has only the earlier period.
+    @Test
+    void regionsOfOneMetricCountTheirCommonValuesOnce() throws InterruptedException {
+        var found = new Cardinality();
+        int[] bounds = {0, 160_000, 190_000, 190_100};
+        for (int region = 0; region < 3; region++) {
+            var rows = new ArrayList<Row>();
+            for (int id = bounds[region]; id < bounds[region + 1]; id++) {
+                var labels = Map.of("id", "i" + id, "pod", "p" + (id % 100 + 70 * region));
+                rows.add(new Row("m", Labels.of(labels), region == 2 ? 0 : SINCE));
+            }
+            count(rows, 25 << 20, found);
+        }
+        assertThat(scanCount).isEqualTo(3 + 1 + 1);
+        assertThat(found.labels())
+                .contains(new Cardinality.LabelOfMetric("m", "pod", 190_000, 170, 140))
+                .anySatisfy(
+                        ids -> assertThat(ids.values()).isCloseTo(190_000, withinPercentage(5)));
+        assertThat(found.estimatedLabels()).containsExactly("id");
+    }
+
+    @Test
+    void countsOfOlderRegionsGiveAMarkedLowerBound() {
+        var found = new Cardinality();
+        found.add(CountKind.LABEL_OF_METRIC.of("m", "pod", "", 9, 4, 1));
+        assertThat(found.estimatedLabels()).isEmpty();
+        found.add(CountKind.LABEL_OF_METRIC.of("m", "pod", "", 8, 5, 2));
+        assertThat(found.labels())
+                .containsExactly(new Cardinality.LabelOfMetric("m", "pod", 17, 5, 2));
+        assertThat(found.estimatedLabels()).containsExactly("pod");
     }
 }
