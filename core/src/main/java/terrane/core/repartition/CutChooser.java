@@ -1,5 +1,6 @@
 package terrane.core.repartition;
 
+import terrane.core.cardinality.SamplePlaces;
 import terrane.core.partition.PartitionExpr.HashRange;
 import terrane.core.partition.PartitionHash;
 import terrane.core.rows.SeriesPoints;
@@ -122,20 +123,24 @@ public final class CutChooser {
         return best.orElse(new Cut(range.hash(), range.middle(), 0));
     }
 
-    /// The rows at each point. It takes every so many rows, so that a series with many is not
-    /// missed.
+    /// The rows at each point. It takes one of every so many rows, so that a series with many is
+    /// not missed.
     private static SortedMap<Long, Long> sample(HashRange range, List<Source> sources) {
         var rows = new TreeMap<Long, Long>(Long::compareUnsigned);
         for (var source : sources) {
             var points = new SeriesPoints(range.hash(), source.tags());
             long step = Math.max(1, Arrays.stream(source.rows()).sum() / SAMPLES_MAX);
-            long waiting = 0;
+            long passed = 0;
+            long taken = 0;
             for (int series = 0; series < source.rows().length; series++) {
-                waiting += source.rows()[series];
-                if (waiting >= step && points.isIn(range, series)) {
-                    rows.merge(points.of(series), waiting - waiting % step, Long::sum);
+                passed += source.rows()[series];
+                long before = taken;
+                while (SamplePlaces.of(taken, step) < passed) {
+                    taken++;
                 }
-                waiting %= step;
+                if (taken > before && points.isIn(range, series)) {
+                    rows.merge(points.of(series), (taken - before) * step, Long::sum);
+                }
             }
         }
         return rows;

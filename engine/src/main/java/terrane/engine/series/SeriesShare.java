@@ -2,6 +2,7 @@ package terrane.engine.series;
 
 import org.jspecify.annotations.Nullable;
 
+import terrane.core.cardinality.SamplePlaces;
 import terrane.core.scan.Predicate;
 import terrane.core.scan.SampleSink;
 import terrane.core.table.Column;
@@ -245,8 +246,9 @@ public final class SeriesShare {
             List<byte[][]> keys) {
         int[] numbers = wanted.stream().toArray();
         var views = views(tags, series);
-        for (int i = 0; i < numbers.length; i += 1 + numbers.length / samples) {
-            keys.add(key(views, numbers[i]));
+        int step = 1 + numbers.length / samples;
+        for (int i = 0; SamplePlaces.of(i, step) < numbers.length; i++) {
+            keys.add(key(views, numbers[(int) SamplePlaces.of(i, step)]));
         }
         return numbers.length;
     }
