@@ -147,7 +147,7 @@ class CardinalityTest {
             }
             session.execute(
                     "INSERT INTO m0 (job, pod, greptime_timestamp, greptime_value) SELECT 'j' || i"
-                        + " % 7, 'p' || i % 5000, to_timestamp(i), 1 FROM range(6000) r(i)");
+                            + " % 7, 'p' || i % 5000, to_timestamp(i), 1 FROM range(6000) r(i)");
             var form = "start=3000&end=6000";
             var before = status(session, form).body();
             assertThat(data(session, form, "newValueCountByLabelName"))
@@ -155,7 +155,7 @@ class CardinalityTest {
 
             var regions =
                     "SELECT region_id FROM information_schema.region_peers WHERE table_schema ="
-                        + " database() AND table_name = 'greptime_physical_table'";
+                            + " database() AND table_name = 'greptime_physical_table'";
             session.execute(
                     "ADMIN split_region(%s)"
                             .formatted(

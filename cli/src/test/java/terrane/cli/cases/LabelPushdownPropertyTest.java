@@ -230,7 +230,7 @@ class LabelPushdownPropertyTest {
             run(
                     session,
                     "INSERT INTO metric (ts, v, a, c) SELECT to_timestamp(d * 864000), d, 'a' || i,"
-                        + " 'c' || d % 3 FROM range(66000) r(i), range(5) s(d)");
+                            + " 'c' || d % 3 FROM range(66000) r(i), range(5) s(d)");
             run(session, "ADMIN flush_table('phy')");
             var answers =
                     Map.of(

@@ -2,6 +2,9 @@ package terrane.core.rows;
 
 import terrane.core.partition.PartitionExpr;
 import terrane.core.partition.PartitionGrid;
+import terrane.core.partition.PartitionHash;
+import terrane.core.partition.Shares;
+import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.core.table.Literal;
 import terrane.core.table.LiteralComparator;
@@ -35,6 +38,24 @@ public final class ShareFilter {
                 yield series -> range.isAll() || points.isIn(range, series);
             }
         };
+    }
+
+    /// Whether a series is in each of some shares.
+    public static IntPredicate ofAll(
+            List<PartitionExpr> shares, TableSchema schema, List<? extends SeriesTag> tags) {
+        return shares.stream()
+                .map(share -> of(share, schema, tags))
+                .reduce(IntPredicate::and)
+                .orElse(_ -> true);
+    }
+
+    /// Whether the test of a share may look at a tag.
+    public static boolean reads(PartitionExpr share, Column tag) {
+        if (!(share instanceof PartitionExpr.HashRange(var hash, long first, long last))) {
+            return Shares.columns(List.of(share)).contains(tag.name());
+        }
+        boolean dividesLeads = (int) first != 0 || (int) last != -1;
+        return dividesLeads || hash.leadId() == PartitionHash.NO_LEAD || hash.leadId() == tag.id();
     }
 
     private static IntPredicate comparing(

@@ -4,6 +4,7 @@ import terrane.core.scan.AggregateRequest;
 import terrane.core.scan.PieceRequest;
 import terrane.core.scan.RowRequest;
 import terrane.core.scan.ScanRequest;
+import terrane.core.scan.ShareNarrowing;
 import terrane.core.scan.TimeRange;
 import terrane.datanode.replica.RegionReplica;
 import terrane.engine.manifest.FileThinning;
@@ -82,7 +83,9 @@ public record RegionRead<R>(RegionReplica replica, RegionData.View view, R reque
 
     private static ScanRequest narrow(ScanRequest rows, RegionData.View view, long time) {
         var young = rows.from(time);
-        return view.shareCondition(young.times()).map(young::and).orElse(young);
+        return view.shareCondition(young.times())
+                .map(own -> ShareNarrowing.apply(young, own, view.schema()))
+                .orElse(young);
     }
 
     private static RowRequest narrow(RowRequest request, RegionData.View view, long time) {

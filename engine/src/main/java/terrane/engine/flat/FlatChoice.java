@@ -101,7 +101,7 @@ public final class FlatChoice {
 
     /// Whether a scan without conditions on tags finds more series than these in one source.
     public boolean wantsMoreSeries(long count) {
-        return seriesMax > count && request.tagConditions().isEmpty();
+        return seriesMax > count && request.wantsAllSeries();
     }
 
     /// Whether it may be faster. That takes no search of an index.

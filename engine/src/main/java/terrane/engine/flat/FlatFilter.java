@@ -1,19 +1,16 @@
 package terrane.engine.flat;
 
-import terrane.core.partition.PartitionExpr;
-import terrane.core.rows.PackedBatch;
-import terrane.core.rows.ShareFilter;
+import org.jspecify.annotations.Nullable;
+
 import terrane.core.scan.Predicate;
 import terrane.core.scan.TimeRange;
 import terrane.engine.mask.Masks;
 import terrane.engine.series.RowConditions;
 import terrane.engine.series.SeriesRequest;
 import terrane.engine.series.SeriesRun;
-import terrane.engine.series.TagValues;
 import terrane.engine.statistics.RowGroup;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -21,20 +18,18 @@ import java.util.Objects;
 /// Finds the rows of a [FlatPart] that count: by their times, their versions and the conditions on
 /// tags. For one thread.
 public final class FlatFilter {
-    private final FlatRequest request;
     private final RowConditions onTags;
-    private final List<PartitionExpr> shares = new ArrayList<>();
+
+    /// The part that was tested last, and its [OwnRows].
+    private @Nullable FlatPart ownPart;
+
+    private long[] own = new long[0];
 
     public FlatFilter(FlatRequest request) {
-        this.request = request;
-        var plain = new ArrayList<Predicate>();
-        for (var condition : request.stored().tagConditions()) {
-            if (condition instanceof Predicate.InShare(int _, var share)) {
-                shares.add(share);
-            } else {
-                plain.add(condition);
-            }
-        }
+        var plain =
+                request.stored().tagConditions().stream()
+                        .filter(condition -> !(condition instanceof Predicate.InShare))
+                        .toList();
         var series = request.series();
         this.onTags =
                 new RowConditions(
@@ -60,11 +55,11 @@ public final class FlatFilter {
                             first, first + count, part.times().from(), part.times().to(), bits);
         }
         part.hidden().clear(bits, first, first + count);
+        if (part.own().isPresent() && Masks.firstSet(bits, 0, count) < count) {
+            keepOwn(part, run, bits);
+        }
         if (!onTags.isEmpty() && Masks.firstSet(bits, 0, count) < count) {
             testTags(run, bits);
-        }
-        if (!shares.isEmpty() && Masks.firstSet(bits, 0, count) < count) {
-            testShares(run, bits);
         }
     }
 
@@ -78,18 +73,13 @@ public final class FlatFilter {
         Masks.and(bits, passed, bits, run.to());
     }
 
-    /// Each row stands for a series.
-    private void testShares(SeriesRun run, long[] bits) throws IOException {
-        var schema = request.stored().schema();
-        var tags = new ArrayList<PackedBatch.Tag>();
-        for (var tag : schema.tags()) {
-            tags.add(TagValues.ofRows(run.values(request.series().place(tag.id())), run.to()));
+    private void keepOwn(FlatPart part, SeriesRun run, long[] bits) throws IOException {
+        if (!part.equals(ownPart)) {
+            own = part.own().orElseThrow().in(part);
+            ownPart = part;
         }
-        for (var share : shares) {
-            var isIn = ShareFilter.of(share, schema, tags);
-            for (int row = 0; row < run.to(); row++) {
-                bits[row >> 6] &= isIn.test(row) ? -1 : ~(1L << row);
-            }
-        }
+        long[] ofRun = new long[bits.length];
+        Masks.copy(own, run.firstRow() - part.from(), ofRun, run.to());
+        Masks.and(bits, ofRun, bits, run.to());
     }
 }

@@ -4,6 +4,7 @@ import terrane.core.scan.TimeRange;
 import terrane.engine.merge.RowRanges;
 import terrane.engine.series.SortedSource;
 
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /// Neighbouring rows of a flat source.
@@ -12,10 +13,20 @@ import java.util.function.Supplier;
 /// @param to the row behind the last; it may lie behind the source
 /// @param times rows of other times do not count
 /// @param hidden do not count either
+/// @param own present if some rows may belong to other regions
 public record FlatPart(
-        Supplier<SortedSource> source, int from, int to, TimeRange times, RowRanges hidden) {
-    public static FlatPart whole(Supplier<SortedSource> source, TimeRange times, RowRanges hidden) {
-        return new FlatPart(source, 0, Integer.MAX_VALUE, times, hidden);
+        Supplier<SortedSource> source,
+        int from,
+        int to,
+        TimeRange times,
+        RowRanges hidden,
+        Optional<OwnRows> own) {
+    public static FlatPart whole(
+            Supplier<SortedSource> source,
+            TimeRange times,
+            RowRanges hidden,
+            Optional<OwnRows> own) {
+        return new FlatPart(source, 0, Integer.MAX_VALUE, times, hidden, own);
     }
 
     /// The row behind the last, in the opened source.

@@ -29,10 +29,10 @@ public final class FlatRequest {
                 new Column(
                         NO_INDEX, "", schema.timeIndex().type(), Column.Semantic.TIMESTAMP, false);
         var read = new HashSet<>(columnIds);
-        stored.tagConditions().forEach(condition -> read.add(condition.columnId()));
-        boolean needsAll =
-                stored.tagConditions().stream().anyMatch(Predicate.InShare.class::isInstance);
-        var tags = schema.tags().stream().filter(tag -> needsAll || read.contains(tag.id()));
+        stored.tagConditions().stream()
+                .filter(condition -> !(condition instanceof Predicate.InShare))
+                .forEach(condition -> read.add(condition.columnId()));
+        var tags = schema.tags().stream().filter(tag -> read.contains(tag.id()));
         this.series =
                 new SeriesRequest(
                         new TableSchema(
@@ -46,9 +46,12 @@ public final class FlatRequest {
 
     /// For the tags and the time.
     public static FlatRequest ofKeys(TableSchema schema) {
+        return ofTags(schema, schema.tags().stream().map(Column::id).toList());
+    }
+
+    static FlatRequest ofTags(TableSchema schema, List<Integer> ids) {
         return new FlatRequest(
-                new SeriesRequest(schema, List.of(schema.timeIndex()), List.of(), List.of()),
-                schema.tags().stream().map(Column::id).toList());
+                new SeriesRequest(schema, List.of(schema.timeIndex()), List.of(), List.of()), ids);
     }
 
     private static List<Column> behind(Column index, Stream<Column> columns) {

@@ -2,7 +2,9 @@ package terrane.engine.index;
 
 import org.jspecify.annotations.Nullable;
 
+import terrane.core.table.ColumnType;
 import terrane.core.table.MetricTables;
+import terrane.core.tags.SeriesTag;
 import terrane.core.tags.ValuePacker;
 
 import java.util.ArrayList;
@@ -23,6 +25,7 @@ final class FileSearch {
     private final BitSet pages = new BitSet();
     private final int labelsTag;
     private final int tableTag;
+    private final @Nullable IntPredicate mayRepresent;
 
     /// The series that were found: the codes of each tag, their first rows, and their ends.
     private final int[][] found;
@@ -56,6 +59,42 @@ final class FileSearch {
         this.found = new int[values.length + 2][16];
         this.decoded = new int[values.length + 1][0];
         this.columnPositions = new int[values.length + 1];
+        this.mayRepresent =
+                filter.mayRepresent(() -> List.of(new PageTag(tableTag), new PageTag(labelsTag)));
+    }
+
+    /// A tag of a physical table, in whichever page is being read.
+    private final class PageTag implements SeriesTag {
+        private final int tag;
+
+        PageTag(int tag) {
+            this.tag = tag;
+        }
+
+        @Override
+        public int columnId() {
+            return index.columnIds[tag];
+        }
+
+        @Override
+        public ColumnType type() {
+            return ColumnType.STRING;
+        }
+
+        @Override
+        public int valueCount() {
+            return index.values[tag].keyCount();
+        }
+
+        @Override
+        public byte[] value(int place) {
+            return values[tag].key(place);
+        }
+
+        @Override
+        public int[] codes() {
+            return column(tag);
+        }
     }
 
     /// Finds the pages that the conditions on tags leave.
@@ -221,7 +260,9 @@ final class FileSearch {
         int[] tables = column(tableTag);
         int[] texts = column(labelsTag);
         for (int series = 0; series < pageSeries; series++) {
-            if (labels.admits(tables[series], texts[series] - 1) && meetsConditions(series)) {
+            if (labels.admits(tables[series], texts[series] - 1)
+                    && meetsConditions(series)
+                    && (mayRepresent == null || mayRepresent.test(series))) {
                 labels.take(tables[series], texts[series] - 1);
                 add(series, firstRow);
             }

@@ -1,6 +1,9 @@
 package terrane.engine.index;
 
+import org.jspecify.annotations.Nullable;
+
 import terrane.core.partition.PartitionExpr;
+import terrane.core.rows.ShareFilter;
 import terrane.core.rows.TagBytes;
 import terrane.core.scan.LabelTerms;
 import terrane.core.scan.Predicate;
@@ -10,11 +13,14 @@ import terrane.core.table.ColumnType;
 import terrane.core.table.Literal;
 import terrane.core.table.MetricTables;
 import terrane.core.table.TableSchema;
+import terrane.core.tags.SeriesTag;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntPredicate;
+import java.util.function.Supplier;
 
 /// Those conditions of a query that an index can test. Immutable.
 public final class SeriesFilter {
@@ -23,11 +29,16 @@ public final class SeriesFilter {
     private final List<Predicate> others = new ArrayList<>();
     private final Optional<String> distinct;
     private final boolean hasLabels;
+    private final TableSchema schema;
+
+    /// Those among [#others].
+    private final List<PartitionExpr> shares = new ArrayList<>();
 
     record OnTag(int columnId, KeyCondition condition) {}
 
     /// @param conditions on tags
     public SeriesFilter(TableSchema schema, List<Predicate> conditions, SeriesChoice choice) {
+        this.schema = schema;
         this.hasLabels = hasLabels(schema);
         this.distinct = hasLabels ? choice.distinct() : Optional.empty();
         for (var condition : conditions) {
@@ -44,6 +55,9 @@ public final class SeriesFilter {
                 labels.add(KeyCondition.ofLabel(label.get()));
             } else {
                 others.add(condition);
+            }
+            if (condition instanceof Predicate.InShare(int _, var share)) {
+                shares.add(share);
             }
         }
         for (var condition : choice.conditions()) {
@@ -131,6 +145,15 @@ public final class SeriesFilter {
     /// See [SeriesChoice#distinct]. Empty if some of the series that an index finds may be left out
     /// later: then they cannot stand for others.
     Optional<String> distinct() {
-        return others.isEmpty() ? distinct : Optional.empty();
+        return others.size() == shares.size() ? distinct : Optional.empty();
+    }
+
+    /// Tests whether a series may stand for others: one of another region may not.
+    ///
+    /// @return null if each may
+    @Nullable IntPredicate mayRepresent(Supplier<List<? extends SeriesTag>> all) {
+        return shares.isEmpty() || distinct().isEmpty()
+                ? null
+                : ShareFilter.ofAll(shares, schema, all.get());
     }
 }

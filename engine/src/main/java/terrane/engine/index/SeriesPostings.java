@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.IntPredicate;
 
 /// Finds series that are in memory: those of a memtable, or of a file without an index. Each search
 /// first adds the series that have come since the last one, and only for the tags that it needs. So
@@ -196,7 +197,12 @@ public final class SeriesPostings {
             ofTexts = chains.find(named, Math.min(atMost, count / 4));
         }
         int[] numbers = without(ofTexts == null ? candidates(narrowest, count) : ofTexts, ignored);
-        int found = keepAdmitted(numbers, search, conditions, tables, texts, count);
+        var mayRepresent = filter.mayRepresent(() -> List.of(tables, texts));
+        IntPredicate holds =
+                series ->
+                        holdFor(conditions, series)
+                                && (mayRepresent == null || mayRepresent.test(series));
+        int found = keepAdmitted(numbers, search, holds, tables, texts, count);
         var examples = search.examples();
         return examples == null
                 ? Arrays.copyOf(numbers, found)
@@ -211,7 +217,7 @@ public final class SeriesPostings {
     private static int keepAdmitted(
             int[] numbers,
             LabelSearch search,
-            List<Codes> conditions,
+            IntPredicate holds,
             Tag tables,
             Tag texts,
             int count) {
@@ -222,7 +228,7 @@ public final class SeriesPostings {
             int series = numbers[i];
             int code = textCodes[series] - 1;
             if (search.admits(tableCodes[series], code)
-                    && holdFor(conditions, series)
+                    && holds.test(series)
                     && (!search.needsTexts() || search.passes(texts.value(code)))) {
                 search.take(tableCodes[series], code);
                 numbers[found++] = series;

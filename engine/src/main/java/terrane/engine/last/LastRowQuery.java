@@ -59,6 +59,10 @@ final class LastRowQuery {
         return choice;
     }
 
+    boolean wantsAllSeries() {
+        return request.wantsAllSeries() && onTags.isEmpty();
+    }
+
     SeriesSlice slice() {
         return slice;
     }
@@ -79,7 +83,7 @@ final class LastRowQuery {
             return false;
         }
         // Only files with many more series have an index.
-        return (choice.predicates().isEmpty() && footer(largest).seriesIndex().isPresent())
+        return (request.wantsAllSeries() && footer(largest).seriesIndex().isPresent())
                 || wanted.of(selection(largest).series()).cardinality() >= count;
     }
 

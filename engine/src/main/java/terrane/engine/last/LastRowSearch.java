@@ -134,10 +134,7 @@ public final class LastRowSearch {
             return true;
         }
         var choice = query.choice();
-        boolean isGeneral =
-                key.number() == PRESENT
-                        && choice.predicates().isEmpty()
-                        && choice.filters().isEmpty();
+        boolean isGeneral = key.number() == PRESENT && query.wantsAllSeries();
         return (isGeneral || comesAgain(Objects.hash(choice, key.number() == PAST ? to : 0)))
                 && query.hasSeries(SERIES_MIN);
     }

@@ -9,6 +9,7 @@ import terrane.core.table.MergeMode;
 import terrane.core.table.TableSchema;
 import terrane.engine.flat.FlatChoice;
 import terrane.engine.flat.FlatPart;
+import terrane.engine.flat.OwnRows;
 import terrane.engine.manifest.Manifest;
 import terrane.engine.memtable.MemtableSnapshot;
 import terrane.engine.merge.RowRanges;
@@ -119,7 +120,8 @@ final class FlatPlanner {
                                 footer.groupStart(group),
                                 footer.groupEnd(group),
                                 narrowing(times, file.times()),
-                                hidden.ofFile(file.name())))
+                                hidden.ofFile(file.name()),
+                                OwnRows.of(file.name(), request, files.pages())))
                 .toList();
     }
 
@@ -128,7 +130,11 @@ final class FlatPlanner {
         return FlatPart.whole(
                 () -> block.flatRows(schema, files.pages()),
                 narrowing(times, block.records().times()),
-                hidden.ofBlock(block).orElse(RowRanges.NONE));
+                hidden.ofBlock(block).orElse(RowRanges.NONE),
+                OwnRows.of(
+                        List.of(block.records().identity(), block.from(), block.to()),
+                        request,
+                        files.pages()));
     }
 
     private static TimeRange narrowing(TimeRange times, TimeRange ofSource) {

@@ -399,7 +399,9 @@ public final class RowScanner implements AutoCloseable {
         /// Empty if the query has conditions: then it mostly is about few series.
         private Optional<LastRowCache> known(Selection.Last last) {
             var asked = request.rows();
-            if (!asked.predicates().isEmpty() || asked.times().to() < Long.MAX_VALUE) {
+            if (!series.wantsAllSeries()
+                    || !series.rowConditions().isEmpty()
+                    || asked.times().to() < Long.MAX_VALUE) {
                 return Optional.empty();
             }
             return Optional.of(

@@ -164,7 +164,9 @@ final class ScanPlanner {
     /// A further branch for [#relation] that tells DuckDB how long the stream is. Empty if a
     /// condition on tags or a limit may leave few of its rows.
     Optional<String> estimate() {
-        return stream.filter(_ -> keys.isEmpty() && spec.limit() == ScanRequest.NO_LIMIT)
+        return stream.filter(_ ->
+                        keys.stream().allMatch(Predicate.InShare.class::isInstance)
+                                && spec.limit() == ScanRequest.NO_LIMIT)
                 .map(source -> StreamEstimate.branch(nulls(), rowCount(source.slices())));
     }
 

@@ -2,6 +2,7 @@ package terrane.engine.series;
 
 import org.jspecify.annotations.Nullable;
 
+import terrane.core.partition.PartitionExpr;
 import terrane.core.rows.ColumnValues;
 import terrane.core.rows.ColumnValues.Bytes;
 import terrane.core.rows.ColumnValues.Doubles;
@@ -37,9 +38,13 @@ public final class LastRowCache {
     /// Data files by their names, and memtables by their identities.
     private record Sources(List<String> files, List<Object> memtables) {}
 
-    private record Query(int schemaVersion, List<Integer> groupTagIds, List<Integer> columnIds) {}
+    private record Query(
+            int schemaVersion,
+            List<Integer> groupTagIds,
+            List<Integer> columnIds,
+            List<PartitionExpr> shares) {}
 
-    /// @param request without conditions
+    /// @param request without other conditions than shares
     /// @param columns of the result
     /// @param times without an end
     /// @param dataFiles the names of all files of the region
@@ -62,7 +67,11 @@ public final class LastRowCache {
         this.key =
                 new ScanCache.Key(
                         new Sources(dataFiles, identities),
-                        new Query(request.schema().version(), groupTagIds, columnIds),
+                        new Query(
+                                request.schema().version(),
+                                groupTagIds,
+                                columnIds,
+                                request.shares()),
                         0);
     }
 

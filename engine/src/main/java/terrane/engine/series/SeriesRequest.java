@@ -1,5 +1,6 @@
 package terrane.engine.series;
 
+import terrane.core.partition.PartitionExpr;
 import terrane.core.scan.Predicate;
 import terrane.core.scan.ScanRequest;
 import terrane.core.table.Column;
@@ -53,6 +54,23 @@ public record SeriesRequest(
                 .map(id -> schema.column(id).orElseThrow())
                 .forEach(columns::add);
         return new SeriesRequest(schema, List.copyOf(columns), ofTags, ofRows);
+    }
+
+    /// Those among the conditions on tags.
+    public List<PartitionExpr> shares() {
+        var shares = new ArrayList<PartitionExpr>();
+        for (var condition : tagConditions) {
+            if (condition instanceof Predicate.InShare(int _, var share)) {
+                shares.add(share);
+            }
+        }
+        return shares;
+    }
+
+    /// Whether it has no conditions on tags but [#shares], which leave a large part of a source and
+    /// are the same in each query.
+    public boolean wantsAllSeries() {
+        return shares().size() == tagConditions.size();
     }
 
     private static boolean isTag(TableSchema schema, int id) {

@@ -70,7 +70,7 @@ public final class SliceReader implements Closeable {
     /// most, because each opens the slice anew.
     public static int shareCount(SeriesRequest request, SeriesSlice slice) {
         int processors = Runtime.getRuntime().availableProcessors();
-        return slice.hasBlocks() && request.tagConditions().isEmpty()
+        return slice.hasBlocks() && request.wantsAllSeries()
                 ? Math.clamp(slice.rowCount() / SHARE_ROWS_MIN, 1, processors)
                 : 1;
     }

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /// Goes through the rows of some times in a flat source, and gives the *key* of each: its tags and
@@ -64,7 +65,7 @@ final class KeyCursor implements Closeable {
         this.rows =
                 new FlatCursor(
                         FlatRequest.ofKeys(schema),
-                        FlatPart.whole(source.rows(), times, RowRanges.NONE));
+                        FlatPart.whole(source.rows(), times, RowRanges.NONE, Optional.empty()));
         this.cache = cache;
         this.isCancelled = isCancelled;
     }

@@ -8,15 +8,19 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import terrane.core.TerraneException;
 import terrane.core.WalOffset;
 import terrane.core.histogram.NativeHistogram;
 import terrane.core.partition.PartitionExpr;
+import terrane.core.partition.PartitionHash;
 import terrane.core.rows.ColumnValues;
 import terrane.core.rows.PackedBatch;
 import terrane.core.rows.RowBatch;
 import terrane.core.rows.RowBatchCodec;
+import terrane.core.rows.TagBytes;
 import terrane.core.scan.AggregateRequest;
 import terrane.core.scan.LabelTerms;
 import terrane.core.scan.PieceRequest;
@@ -25,6 +29,7 @@ import terrane.core.scan.RowRequest;
 import terrane.core.scan.SampleSink;
 import terrane.core.scan.ScanRequest;
 import terrane.core.scan.SeriesChoice;
+import terrane.core.scan.ShareNarrowing;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
@@ -35,6 +40,7 @@ import terrane.core.table.TableSchema;
 import terrane.core.time.SystemClock;
 import terrane.duckdb.DuckDatabase;
 import terrane.engine.index.SelectionMemory;
+import terrane.engine.index.SeriesFilter;
 import terrane.engine.memtable.Memtable;
 import terrane.engine.parquet.DataFileVerifier;
 import terrane.engine.parquet.ParquetFooter;
@@ -62,6 +68,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -192,6 +199,76 @@ class SeriesSelectionTest {
                                 "host", new SeriesChoice.Listed(List.of("h1")), true));
         checkSamples(List.of(), others, expected(Set.of(), others));
         checkRows(List.of(), expected(Set.of(), List.of()));
+    }
+
+    /// Siblings on one datanode read the same sources through the same caches.
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void eachRegionReadsItsShareOfInheritedSources(boolean isPhysical) throws Exception {
+        schema = schema(isPhysical);
+        memtable = new Memtable(schema);
+        var all =
+                Stream.generate(() -> isPhysical ? metricSeries() : ordinarySeries())
+                        .limit(isPhysical ? 9_000 : 45_000)
+                        .distinct()
+                        .toList();
+        write(all.subList(500, all.size()), 0);
+        flush(true);
+        var hash = new PartitionHash(FIRST_TAG, false);
+        long lead = hash.ofLead("m1".getBytes(StandardCharsets.UTF_8));
+        var shares =
+                List.of(
+                        new PartitionExpr.HashRange(hash, 0, lead - 1),
+                        new PartitionExpr.HashRange(hash, lead, lead + (1L << 31)),
+                        new PartitionExpr.HashRange(hash, lead + (1L << 31) + 1, -1));
+        for (int time = 1; time <= 2; time++) {
+            write(all.subList(0, 2_000), time);
+            for (var share : shares) {
+                checkShare(share);
+            }
+        }
+    }
+
+    private void checkShare(PartitionExpr.HashRange share) throws Exception {
+        var condition = new Predicate.InShare(FIRST_TAG, share);
+        checkRows(List.of(condition), inShare(share, expected(Set.of(), List.of())));
+        for (int round = 0; round < ROUNDS && SeriesFilter.hasLabels(schema); round++) {
+            var metrics = new TreeSet<>(metrics());
+            metrics.add("m" + round % 2);
+            var rows =
+                    new ScanRequest(List.of(), TimeRange.ALL, List.of(isIn(FIRST_TAG, metrics)), 1);
+            var onTags = ShareNarrowing.apply(rows, condition, schema).predicates();
+            var expected = inShare(share, expected(metrics, List.of()));
+            checkSamples(onTags, List.of(), expected);
+            checkListing(onTags, List.of(), expected);
+            assertThat(samples(onTags, new SeriesChoice(List.of(), Optional.of("job")), false))
+                    .as("one series of each source stands for a value")
+                    .hasSizeLessThanOrEqualTo(4);
+        }
+    }
+
+    private List<Series> inShare(PartitionExpr.HashRange share, List<Series> all) {
+        return all.stream()
+                .filter(series -> share.contains(point(share.hash(), series.tags())))
+                .toList();
+    }
+
+    private long point(PartitionHash hash, List<String> tags) {
+        byte[][] values =
+                tags.stream()
+                        .map(tag ->
+                                (tag.equals("null") ? "" : tag).getBytes(StandardCharsets.UTF_8))
+                        .toArray(byte[][]::new);
+        long sum =
+                PartitionHash.ofTag(FIRST_TAG, values[0])
+                        + PartitionHash.ofTag(SECOND_TAG, values[1]);
+        if (!SeriesFilter.hasLabels(schema)) {
+            sum +=
+                    PartitionHash.ofTag(
+                            NUMBER_TAG,
+                            TagBytes.of(ColumnType.INT32, Long.parseLong(tags.getLast())));
+        }
+        return PartitionHash.point(hash.ofLead(values[0]), sum);
     }
 
     /// A follower drops the records that its leader has flushed, and a merge may remove their rows.
