@@ -74,8 +74,7 @@ class CardinalityTest {
         }
     }
 
-    /// The region merges the rows of the series that resemble deleted ones: first of one job, then
-    /// all.
+    /// The region merges the rows of series with deletes: first those of one job, then all.
     @Test
     void countsFromTimesAloneEqualThoseOfMergedRows(CaseCluster cluster)
             throws IOException, InterruptedException {
@@ -100,12 +99,14 @@ class CardinalityTest {
                                 .formatted(start, start + 100 + random.nextInt(3_000), selector);
                 replies.put(form, status(session, form).body());
             }
-            for (var job : List.of("'j1'", "NULL")) {
+            for (var job : List.of("j1", "%")) {
                 session.execute(
-                        "INSERT INTO up (job, greptime_timestamp, greptime_value) SELECT "
+                        "INSERT INTO up (job, pod, greptime_timestamp, greptime_value) SELECT job,"
+                            + " pod, greptime_timestamp + INTERVAL '1 millisecond', -1 FROM up"
+                            + " WHERE job LIKE '"
                                 + job
-                                + ", to_timestamp(i * 100), 1 FROM range(100) r(i)");
-                session.execute("DELETE FROM up WHERE pod IS NULL");
+                                + "'");
+                session.execute("DELETE FROM up WHERE greptime_value < 0");
                 for (var reply : replies.entrySet()) {
                     assertThat(reply.getValue()).contains("job=j1");
                     assertThat(status(session, reply.getKey()).body())

@@ -95,7 +95,8 @@ class DeleteSeriesTest {
                             "{job='j1'}",
                             "down{z=~'1.*'}",
                             "{z='11'}",
-                            "down");
+                            "down",
+                            "{z!=''}");
             for (int i = 0; i < deletes.size(); i++) {
                 if (i % 3 == 0) {
                     session.execute("ADMIN flush_table('up')");
@@ -122,6 +123,21 @@ class DeleteSeriesTest {
                     .containsExactlyInAnyOrderElementsOf(
                             Set.copyOf(left.findValuesAsString(label)));
         }
+        var series =
+                CaseSession.JSON
+                        .readTree(ask(session, "series", "match[]=" + selector))
+                        .get("data");
+        assertThat(Set.copyOf(series.values())).isEqualTo(Set.copyOf(left.findValues("metric")));
+        var names =
+                CaseSession.JSON
+                        .readTree(ask(session, "labels", "match[]=" + selector))
+                        .get("data");
+        assertThat(names.valueStream().map(each -> each.asString()))
+                .hasSameElementsAs(
+                        series.valueStream()
+                                .flatMap(each -> each.propertyNames().stream())
+                                .distinct()
+                                .toList());
         assertThat(ask(session, "status/tsdb", "end=1&match[]=" + selector))
                 .contains("\"numSeries\":" + left.size() + ",");
     }

@@ -61,6 +61,13 @@ public interface SampleSink {
         return false;
     }
 
+    /// Whether a listing would gain nothing from a series.
+    ///
+    /// @param tags as for [#open]
+    default boolean isListed(List<String> tags) {
+        return false;
+    }
+
     /// Is called once for each series that is wanted, and maybe again for others. The series may
     /// have no samples of the times in question.
     ///

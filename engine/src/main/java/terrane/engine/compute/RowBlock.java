@@ -44,7 +44,7 @@ final class RowBlock {
     private int unpackedPlace;
 
     /// A value of a tag. Each label of a series asks for the same one.
-    @SuppressWarnings("ReferenceEquality")
+    @SuppressWarnings("ReferenceEquality") // equal tags would only be unpacked again
     byte[] unpack(SeriesTable.TagView tag, int place) {
         if (tag != unpackedTag || place != unpackedPlace) {
             unpacked = tag.value(place);

@@ -25,7 +25,7 @@ final class FileSearch {
     private final BitSet pages = new BitSet();
     private final int labelsTag;
     private final int tableTag;
-    private final @Nullable IntPredicate mayRepresent;
+    private final @Nullable IntPredicate sieve;
 
     /// The series that were found: the codes of each tag, their first rows, and their ends.
     private final int[][] found;
@@ -59,8 +59,11 @@ final class FileSearch {
         this.found = new int[values.length + 2][16];
         this.decoded = new int[values.length + 1][0];
         this.columnPositions = new int[values.length + 1];
-        this.mayRepresent =
-                filter.mayRepresent(() -> List.of(new PageTag(tableTag), new PageTag(labelsTag)));
+        this.sieve =
+                filter.sieve()
+                        .map(each ->
+                                each.open(List.of(new PageTag(tableTag), new PageTag(labelsTag))))
+                        .orElse(null);
     }
 
     /// A tag of a physical table, in whichever page is being read.
@@ -262,7 +265,7 @@ final class FileSearch {
         for (int series = 0; series < pageSeries; series++) {
             if (labels.admits(tables[series], texts[series] - 1)
                     && meetsConditions(series)
-                    && (mayRepresent == null || mayRepresent.test(series))) {
+                    && (sieve == null || sieve.test(series))) {
                 labels.take(tables[series], texts[series] - 1);
                 add(series, firstRow);
             }

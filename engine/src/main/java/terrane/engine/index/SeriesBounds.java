@@ -4,6 +4,7 @@ import terrane.core.scan.Predicate;
 import terrane.core.scan.SeriesChoice;
 import terrane.core.table.Literal;
 import terrane.core.table.MetricTables;
+import terrane.core.tags.TagSieve;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -29,7 +30,11 @@ public final class SeriesBounds {
     private boolean isEmpty = true;
 
     /// What an index is asked for.
-    public record Search(List<Predicate> onTags, SeriesChoice choice) {}
+    public record Search(List<Predicate> onTags, SeriesChoice choice, Optional<TagSieve> sieve) {
+        public Search(List<Predicate> onTags, SeriesChoice choice) {
+            this(onTags, choice, Optional.empty());
+        }
+    }
 
     /// @param json the tag `__labels`
     public void add(byte[] dataId, byte[] json) {
@@ -70,15 +75,9 @@ public final class SeriesBounds {
                 .sum();
     }
 
-    /// The part of a search within the bounds, for all of its series; empty if there is none.
+    /// The part of a search within the bounds; empty if there is none.
     public Optional<Search> inside(Search all) {
-        var search =
-                Optional.of(
-                                new Search(
-                                        all.onTags(),
-                                        new SeriesChoice(
-                                                all.choice().conditions(), Optional.empty())))
-                        .filter(_ -> !isEmpty);
+        var search = Optional.of(all).filter(_ -> !isEmpty);
         for (var label : values.keySet()) {
             search = search.flatMap(wider -> narrow(wider, label, false));
         }

@@ -1,7 +1,5 @@
 package terrane.engine.index;
 
-import org.jspecify.annotations.Nullable;
-
 import terrane.core.partition.PartitionExpr;
 import terrane.core.rows.ShareFilter;
 import terrane.core.rows.TagBytes;
@@ -13,14 +11,12 @@ import terrane.core.table.ColumnType;
 import terrane.core.table.Literal;
 import terrane.core.table.MetricTables;
 import terrane.core.table.TableSchema;
-import terrane.core.tags.SeriesTag;
+import terrane.core.tags.TagSieve;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.IntPredicate;
-import java.util.function.Supplier;
 
 /// Those conditions of a query that an index can test. Immutable.
 public final class SeriesFilter {
@@ -30,6 +26,7 @@ public final class SeriesFilter {
     private final Optional<String> distinct;
     private final boolean hasLabels;
     private final TableSchema schema;
+    private final Optional<TagSieve> sieve;
 
     /// Those among [#others].
     private final List<PartitionExpr> shares = new ArrayList<>();
@@ -38,6 +35,16 @@ public final class SeriesFilter {
 
     /// @param conditions on tags
     public SeriesFilter(TableSchema schema, List<Predicate> conditions, SeriesChoice choice) {
+        this(schema, conditions, choice, Optional.empty());
+    }
+
+    /// @param sieve only for a physical table
+    public SeriesFilter(
+            TableSchema schema,
+            List<Predicate> conditions,
+            SeriesChoice choice,
+            Optional<TagSieve> sieve) {
+        this.sieve = sieve;
         this.schema = schema;
         this.hasLabels = hasLabels(schema);
         this.distinct = hasLabels ? choice.distinct() : Optional.empty();
@@ -113,7 +120,7 @@ public final class SeriesFilter {
 
     /// Whether an index would find all series.
     public boolean isEmpty() {
-        return tags.isEmpty() && labels.isEmpty() && distinct.isEmpty();
+        return tags.isEmpty() && labels.isEmpty() && distinct.isEmpty() && sieve.isEmpty();
     }
 
     public boolean hasLabelConditions() {
@@ -148,12 +155,15 @@ public final class SeriesFilter {
         return others.size() == shares.size() ? distinct : Optional.empty();
     }
 
-    /// Tests whether a series may stand for others: one of another region may not.
-    ///
-    /// @return null if each may
-    @Nullable IntPredicate mayRepresent(Supplier<List<? extends SeriesTag>> all) {
-        return shares.isEmpty() || distinct().isEmpty()
-                ? null
-                : ShareFilter.ofAll(shares, schema, all.get());
+    /// What an index of labels must test in each series that it takes. One of another region may
+    /// not stand for others.
+    Optional<TagSieve> sieve() {
+        if (shares.isEmpty() || distinct().isEmpty()) {
+            return sieve;
+        }
+        return Optional.of(all -> {
+            var isOwn = ShareFilter.ofAll(shares, schema, all);
+            return sieve.isEmpty() ? isOwn : isOwn.and(sieve.get().open(all));
+        });
     }
 }

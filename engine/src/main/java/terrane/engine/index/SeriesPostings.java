@@ -79,7 +79,10 @@ public final class SeriesPostings {
             }
             var texts = tag(all, MetricTables.LABELS_COLUMN);
             var tables = tag(all, MetricTables.DATA_ID_COLUMN);
-            boolean needsLabels = !filter.labels().isEmpty() || filter.distinct().isPresent();
+            boolean needsLabels =
+                    !filter.labels().isEmpty()
+                            || filter.distinct().isPresent()
+                            || filter.sieve().isPresent();
             return needsLabels && texts != null && tables != null
                     ? findByLabels(filter, conditions, tables, texts, count, ignored)
                     : without(find(conditions, count), ignored);
@@ -197,11 +200,9 @@ public final class SeriesPostings {
             ofTexts = chains.find(named, Math.min(atMost, count / 4));
         }
         int[] numbers = without(ofTexts == null ? candidates(narrowest, count) : ofTexts, ignored);
-        var mayRepresent = filter.mayRepresent(() -> List.of(tables, texts));
+        var sieve = filter.sieve().map(each -> each.open(List.of(tables, texts))).orElse(null);
         IntPredicate holds =
-                series ->
-                        holdFor(conditions, series)
-                                && (mayRepresent == null || mayRepresent.test(series));
+                series -> holdFor(conditions, series) && (sieve == null || sieve.test(series));
         int found = keepAdmitted(numbers, search, holds, tables, texts, count);
         var examples = search.examples();
         return examples == null

@@ -108,7 +108,11 @@ final class SampleQuery implements AutoCloseable {
             return Optional.empty();
         }
         selector.keep(plan.slices());
-        var shares = SeriesShare.divide(series, judged(plan.slices()), threads, first, selector);
+        // Only the first sink knows which values the series without deletes have shown.
+        boolean isAlone = search.sieve().isPresent() && first.choice().distinct().isPresent();
+        var shares =
+                SeriesShare.divide(
+                        series, judged(plan.slices()), isAlone ? 1 : threads, first, selector);
         if (shares.size() <= threads
                 || !SeriesShare.canNarrow(region.schema().tags(), search.onTags())) {
             shared = plan;
@@ -149,14 +153,13 @@ final class SampleQuery implements AutoCloseable {
                 || !(listsBesideDeletes || first instanceof PresenceSink)) {
             return Optional.of(all);
         }
-        var deleted = DeletedSeries.find(region, request.times(), files);
+        var deleted = new DeletedSeries(region, request.times(), files);
         var inside = deleted.inside(all);
-        var outside = deleted.outside(all);
         if (!(first instanceof PresenceSink presence)) {
-            for (var search : outside) {
+            for (var search : deleted.outside(all)) {
                 list(selector(search));
             }
-        } else if (!outside.isEmpty()) {
+        } else {
             var scan =
                     new PresenceScan(
                             request.times(),
@@ -183,7 +186,9 @@ final class SampleQuery implements AutoCloseable {
     }
 
     private SeriesSelector selector(SeriesBounds.Search search) {
-        return new SeriesSelector(region.schema(), search.onTags(), search.choice(), files);
+        var filter =
+                new SeriesFilter(region.schema(), search.onTags(), search.choice(), search.sieve());
+        return new SeriesSelector(region.schema(), filter, files);
     }
 
     /// The slices by whose series the scan is divided. A listing needs no turns, and may reach its
@@ -235,7 +240,9 @@ final class SampleQuery implements AutoCloseable {
     private Plan plan(SeriesShare share) throws IOException {
         var search = Objects.requireNonNull(merged);
         var selector =
-                selector(new SeriesBounds.Search(share.narrow(search.onTags()), search.choice()));
+                selector(
+                        new SeriesBounds.Search(
+                                share.narrow(search.onTags()), search.choice(), search.sieve()));
         var slices = slices(selector, neededBytes / threads / tagBytesOfFile(selector));
         selector.keep(slices);
         return new Plan(selector, slices);

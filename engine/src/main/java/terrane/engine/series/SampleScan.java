@@ -295,7 +295,9 @@ public final class SampleScan {
     /// @return the key of the series, which is the same in all sources; or [SampleSink#UNWANTED]
     private int open(List<Optional<SeriesTable.TagView>> tags, int series) {
         if (request.columns().size() == 1) { // a listing, which wants no samples
-            return mayBeDeleted(tags, series) ? 0 : SampleSink.UNWANTED;
+            return mayBeDeleted(tags, series) && !sink.isListed(texts(tags, series))
+                    ? 0
+                    : SampleSink.UNWANTED;
         }
         if (sink.remembersSeries()) {
             return sink.open(texts(tags, series));

@@ -84,8 +84,12 @@ public final class SeriesSelector {
     /// @param conditions on tags
     public SeriesSelector(
             TableSchema schema, List<Predicate> conditions, SeriesChoice choice, FileCaches files) {
+        this(schema, new SeriesFilter(schema, conditions, choice), files);
+    }
+
+    public SeriesSelector(TableSchema schema, SeriesFilter filter, FileCaches files) {
         this.schema = schema;
-        this.filter = new SeriesFilter(schema, conditions, choice);
+        this.filter = filter;
         this.files = files;
     }
 

@@ -63,7 +63,10 @@ public final class FragmentRun implements SampleSink {
     private long openBytes;
 
     private final List<Collected> collected = new ArrayList<>();
+
+    /// The values or names that a listing has.
     private final Set<String> listed = new HashSet<>();
+
     private final @Nullable SampleWindow window;
     private final boolean keepsStaleMarkers;
     private final boolean hasHistograms;
@@ -281,14 +284,22 @@ public final class FragmentRun implements SampleSink {
         };
     }
 
-    /// Whether a listing of one label has the value of this series already. That is so for nearly
-    /// all of a million series, and much faster to find out than their labels.
-    private boolean isListed(List<String> tags) {
+    /// That is so for nearly all of a million series, and much faster to find out than their
+    /// labels.
+    @Override
+    public boolean isListed(List<String> tags) {
         if (!(fragment.task() instanceof Fragment.Listing listing)
-                || !(fragment.source() instanceof Fragment.Source.Physical)
-                || listing.only().isEmpty()
-                || listing.only().equals(Labels.NAME)) {
+                || !(fragment.source() instanceof Fragment.Source.Physical(var metrics))) {
             return false;
+        }
+        if (listing.only().equals(Labels.NAME)) {
+            return listed.contains(metrics.get(tags.getFirst()));
+        }
+        if (listing.only().isEmpty()) {
+            return !listing.hasValues()
+                    && !listed.isEmpty()
+                    && reader.read(tags.getLast(), "").filter(name -> !listed.contains(name)).size()
+                            == 0;
         }
         var value = Labels.valueInJson(tags.getLast(), listing.only());
         return value.isEmpty() || listed.contains(value);
@@ -341,7 +352,11 @@ public final class FragmentRun implements SampleSink {
         if (shown.size() > 0 && results.size() < listing.limit()) {
             memory.add(results.containsKey(shown) ? 0 : shown.textBytes());
             result(shown, 0);
-            listed.add(labels.value(listing.only()));
+            if (listing.only().isEmpty() && !listing.hasValues()) {
+                listed.addAll(shown.toMap().keySet());
+            } else {
+                listed.add(labels.value(listing.only()));
+            }
         }
     }
 
