@@ -102,8 +102,8 @@ class CardinalityTest {
             for (var job : List.of("j1", "%")) {
                 session.execute(
                         "INSERT INTO up (job, pod, greptime_timestamp, greptime_value) SELECT job,"
-                            + " pod, greptime_timestamp + INTERVAL '1 millisecond', -1 FROM up"
-                            + " WHERE job LIKE '"
+                                + " pod, greptime_timestamp + INTERVAL '1 millisecond', -1 FROM up"
+                                + " WHERE job LIKE '"
                                 + job
                                 + "'");
                 session.execute("DELETE FROM up WHERE greptime_value < 0");

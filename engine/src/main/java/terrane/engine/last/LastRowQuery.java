@@ -1,9 +1,11 @@
 package terrane.engine.last;
 
+import terrane.core.rows.ShareFilter;
 import terrane.core.scan.LastRowPiece;
 import terrane.core.scan.Predicate;
 import terrane.core.scan.RowExpr;
 import terrane.core.table.Column;
+import terrane.core.tags.ValuePacker;
 import terrane.engine.compute.RunExpr;
 import terrane.engine.memtable.MemtableSnapshot;
 import terrane.engine.memtable.SeriesTable;
@@ -95,13 +97,30 @@ final class LastRowQuery {
     DataFileIndex series(SeriesSlice.LocalFile file, RangeReader bytes) throws IOException {
         var footer = footer(file);
         var all =
-                choice.predicates().isEmpty() && onTags.isEmpty()
+                wantsAllSeries()
                         ? FileSeries.ofIndex(bytes, footer, request.schema()).orElse(null)
                         : null;
         return all == null
                 ? selection(file)
                 : new DataFileIndex(
-                        footer, all.rows(), SeriesTable.View.selection(all.count(), all.tags()));
+                        footer,
+                        all.rows(),
+                        SeriesTable.View.selection(
+                                all.count(), all.tags().stream().map(this::forShares).toList()));
+    }
+
+    /// A share is tested series by series, and only the values of the first tag are in that order.
+    private SeriesTable.TagView forShares(SeriesTable.TagView tag) {
+        var column = request.schema().column(tag.columnId()).orElseThrow();
+        if (column.equals(request.schema().tags().getFirst())
+                || request.shares().stream().noneMatch(share -> ShareFilter.reads(share, column))) {
+            return tag;
+        }
+        return new SeriesTable.TagView(
+                tag.columnId(),
+                tag.type(),
+                ValuePacker.copy(tag.values(), Long.MAX_VALUE),
+                tag.codes());
     }
 
     /// Those of some series that count.

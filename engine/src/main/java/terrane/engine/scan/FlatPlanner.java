@@ -121,7 +121,7 @@ final class FlatPlanner {
                                 footer.groupEnd(group),
                                 narrowing(times, file.times()),
                                 hidden.ofFile(file.name()),
-                                OwnRows.of(file.name(), request, files.pages())))
+                                OwnRows.of(file.name(), request, files.ownRows())))
                 .toList();
     }
 
@@ -134,7 +134,7 @@ final class FlatPlanner {
                 OwnRows.of(
                         List.of(block.records().identity(), block.from(), block.to()),
                         request,
-                        files.pages()));
+                        files.ownRows()));
     }
 
     private static TimeRange narrowing(TimeRange times, TimeRange ofSource) {

@@ -36,6 +36,7 @@ public final class FileCaches {
     private final ScanCache pages = new ScanCache(BYTES_MAX);
     private final ScanCache answers = new ScanCache(ANSWER_BYTES_MAX);
     private final ScanCache lastRows;
+    private final ScanCache ownRows = new ScanCache(HeapLimit.of(1L << 30, 64));
     private final SelectionMemory selections = new SelectionMemory();
     private final MemoryLimiter openFiles =
             new MemoryLimiter("open data files", HeapLimit.of(4L << 30, 3));
@@ -68,6 +69,7 @@ public final class FileCaches {
         indexes.clear();
         pages.clear();
         answers.clear();
+        ownRows.clear();
         lastRows.clear();
     }
 
@@ -96,6 +98,11 @@ public final class FileCaches {
     /// Where the last rows of many series lie. One large scan would push that out of [#pages].
     public ScanCache lastRows() {
         return lastRows;
+    }
+
+    /// Which rows of inherited files a region has; apart for the same reason.
+    public ScanCache ownRows() {
+        return ownRows;
     }
 
     public SelectionMemory selections() {

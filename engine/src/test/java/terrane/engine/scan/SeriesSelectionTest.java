@@ -25,6 +25,7 @@ import terrane.core.scan.AggregateRequest;
 import terrane.core.scan.LabelTerms;
 import terrane.core.scan.PieceRequest;
 import terrane.core.scan.Predicate;
+import terrane.core.scan.RowExpr;
 import terrane.core.scan.RowRequest;
 import terrane.core.scan.SampleSink;
 import terrane.core.scan.ScanRequest;
@@ -231,7 +232,9 @@ class SeriesSelectionTest {
 
     private void checkShare(PartitionExpr.HashRange share) throws Exception {
         var condition = new Predicate.InShare(FIRST_TAG, share);
-        checkRows(List.of(condition), inShare(share, expected(Set.of(), List.of())));
+        var own = inShare(share, expected(Set.of(), List.of()));
+        checkRows(List.of(condition), own);
+        checkLastRows(condition, own);
         for (int round = 0; round < ROUNDS && SeriesFilter.hasLabels(schema); round++) {
             var metrics = new TreeSet<>(metrics());
             metrics.add("m" + round % 2);
@@ -245,6 +248,34 @@ class SeriesSelectionTest {
                     .as("one series of each source stands for a value")
                     .hasSizeLessThanOrEqualTo(4);
         }
+    }
+
+    private void checkLastRows(Predicate condition, List<Series> expected) throws Exception {
+        var newest =
+                new PieceRequest.Shape.Top(
+                        List.of(new PieceRequest.SortKey(new RowExpr.Stored(TIME), true, true)), 1);
+        var piece =
+                new PieceRequest(
+                        new ScanRequest(
+                                List.of(VALUE),
+                                TimeRange.ALL,
+                                List.of(condition),
+                                ScanRequest.NO_LIMIT),
+                        List.of(),
+                        new PieceRequest.Shape.TopOfGroups(
+                                schema.tags().stream().map(Column::id).toList(), newest));
+        var found = new ArrayList<Double>();
+        for (var part : engine.compute(piece, region())) {
+            ScanRows.of(part, allocator)
+                    .forEach(row ->
+                            found.add(row.getFirst() instanceof Double value ? value : Double.NaN));
+        }
+        assertThat(found.stream().sorted().toList())
+                .isEqualTo(
+                        expected.stream()
+                                .map(series -> series.samples().lastEntry().getValue())
+                                .sorted()
+                                .toList());
     }
 
     private List<Series> inShare(PartitionExpr.HashRange share, List<Series> all) {
