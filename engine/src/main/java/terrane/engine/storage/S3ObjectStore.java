@@ -9,6 +9,7 @@ import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
 import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
 import software.amazon.awssdk.core.exception.AbortedException;
+import software.amazon.awssdk.core.exception.RetryableException;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.core.sync.ResponseTransformer;
@@ -17,6 +18,7 @@ import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.GetObjectRequest;
+import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.S3Exception;
@@ -27,6 +29,7 @@ import terrane.core.TerraneException;
 import terrane.core.time.SystemClock;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -293,8 +296,7 @@ public final class S3ObjectStore implements ObjectStore {
 
     private Optional<byte[]> get(GetObjectRequest request) {
         try {
-            return Optional.of(
-                    retryingClient.getObject(request, ResponseTransformer.toBytes()).asByteArray());
+            return Optional.of(retryingClient.getObject(request, S3ObjectStore::body));
         } catch (NoSuchKeyException e) {
             return Optional.empty();
         } catch (S3Exception e) {
@@ -302,6 +304,24 @@ public final class S3ObjectStore implements ObjectStore {
                 return Optional.of(new byte[0]);
             }
             throw e;
+        }
+    }
+
+    /// The SDK's own method allocates four times the length.
+    private static byte[] body(GetObjectResponse response, InputStream stream) {
+        try {
+            Long length = response.contentLength();
+            if (length == null) {
+                return stream.readAllBytes();
+            }
+            byte[] bytes = new byte[Math.toIntExact(length)];
+            // The SDK compares the checksum at the end of the stream.
+            if (stream.readNBytes(bytes, 0, bytes.length) < bytes.length || stream.read() >= 0) {
+                throw new IOException("it has another length than its header says");
+            }
+            return bytes;
+        } catch (IOException e) {
+            throw RetryableException.create("cannot read the reply: " + e.getMessage(), e);
         }
     }
 

@@ -120,6 +120,18 @@ class S3FaultsIT {
     }
 
     @Test
+    void rangeThatIsCutOffIsRepeatedAndNeverReturnedShort() throws Exception {
+        byte[] content = upload("d");
+        proxy.setMode(FaultyProxy.Mode.CUT_REPLIES, 1);
+        assertThat(store.read("d", 0, content.length)).contains(content);
+        assertThat(proxy.faults()).isEqualTo(1);
+
+        proxy.setMode(FaultyProxy.Mode.CUT_REPLIES);
+        assertThatThrownBy(() -> store.read("d", 0, content.length))
+                .isInstanceOf(TerraneException.Unavailable.class);
+    }
+
+    @Test
     void downloadThatIsCutOffIsRepeated() throws Exception {
         byte[] content = upload("d");
         proxy.setMode(FaultyProxy.Mode.CUT_REPLIES, 1);
