@@ -240,7 +240,7 @@ public final class LimitSearch {
                             new PieceRequest.Shape.Filtered());
             return scan(
                     step,
-                    WantedRows.of(counted),
+                    WantedRows.of(counted, schema),
                     region ->
                             replies.runWhileOpen(() -> engine.compute(counted, region)).stream()
                                     .mapToLong(ScanPart::rowCount)
@@ -254,7 +254,7 @@ public final class LimitSearch {
             var counted = request.during(step.times());
             return scan(
                     step,
-                    WantedRows.of(counted.columns(schema)),
+                    WantedRows.of(counted, schema),
                     region -> {
                         long added = 0;
                         for (var part :

@@ -1,7 +1,6 @@
 package terrane.datanode.read;
 
 import terrane.core.RegionId;
-import terrane.core.scan.RowRequest;
 import terrane.core.scan.ScanRequest;
 import terrane.core.table.TableSchema;
 import terrane.engine.fetch.FileFetcher;
@@ -52,29 +51,30 @@ public final class ReadFiles implements AutoCloseable {
         // Only SQL can be answered by a scan in steps instead.
         boolean hasSteps = !(query instanceof RegionRequest.Evaluate);
         return new QueryFiles.Need(
-                schema, () -> wanted(query, rows), QueryFiles.Access.JAVA, hasSteps);
+                schema, () -> wanted(query, rows, schema), QueryFiles.Access.JAVA, hasSteps);
     }
 
-    private static List<WantedRows> wanted(RegionRequest.DirectQuery query, ScanRequest rows) {
+    private static List<WantedRows> wanted(
+            RegionRequest.DirectQuery query, ScanRequest rows, TableSchema schema) {
         return switch (query) {
-            case RegionRequest.Aggregate _ -> List.of(WantedRows.of(rows));
+            case RegionRequest.Aggregate aggregate ->
+                    List.of(WantedRows.of(aggregate.request(), schema));
             case RegionRequest.Compute compute ->
-                    compute.pieces().stream().map(WantedRows::of).toList();
+                    compute.pieces().stream().map(piece -> WantedRows.of(piece, schema)).toList();
             case RegionRequest.Evaluate evaluate -> {
                 var fragment = FragmentCodec.decode(evaluate.fragment());
                 long rowsMax = fragment.task().needsSamples() ? ScanRequest.NO_LIMIT : 0;
                 yield List.of(
-                        new WantedRows(rows, MatcherPushdown.choice(fragment), List.of(), rowsMax));
+                        new WantedRows(
+                                rows,
+                                MatcherPushdown.choice(fragment),
+                                List.of(),
+                                rowsMax,
+                                new WantedRows.Use.Bulk()));
             }
-            case RegionRequest.SelectRows select -> List.of(wanted(select.request()));
-            case RegionRequest.SelectText select -> List.of(wanted(select.request()));
+            case RegionRequest.SelectRows select -> List.of(WantedRows.of(select.request()));
+            case RegionRequest.SelectText select -> List.of(WantedRows.of(select.request()));
         };
-    }
-
-    private static WantedRows wanted(RowRequest request) {
-        return request.selection() instanceof RowRequest.Selection.All
-                ? WantedRows.unordered(request.rows())
-                : WantedRows.of(request.rows());
     }
 
     /// What a scan needs for which DuckDB reads.

@@ -1,6 +1,12 @@
 package terrane.engine.fetch;
 
-import terrane.engine.storage.ObjectStore;
+import static terrane.engine.storage.PartialCopy.BLOCK_BYTES;
+
+import org.jspecify.annotations.Nullable;
+
+import terrane.core.HeapLimit;
+import terrane.engine.storage.FileCache;
+import terrane.engine.storage.PartialCopy;
 import terrane.engine.storage.StoreTraffic;
 import terrane.engine.storage.StoredFile;
 import terrane.engine.storage.Transfers;
@@ -15,214 +21,245 @@ import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.stream.LongStream;
 
-/// Fetches ranges of objects in blocks, and keeps the last ones in memory. Adjacent blocks come
-/// with one request, and a block that another thread is fetching is waited for. Thread-safe.
+/// Fetches ranges of objects in blocks. It keeps them in the [FileCache], or the last ones in
+/// memory while that has no room. Close blocks come with one request, and a block that another
+/// thread is fetching is waited for. Thread-safe.
 final class BlockCache {
-    /// About a page of a column.
-    static final int BLOCK_BYTES = 16 << 10;
-
     /// A gap of so many blocks costs less than another request.
     private static final int GAP_BLOCKS_MAX = 4;
+
+    /// More requests than can run at once also take more round trips, so wider gaps pay.
+    private static final int WIDE_GAP_BLOCKS_MAX = 24;
 
     /// Longer ranges come faster in several requests at once.
     private static final int REQUEST_BLOCKS_MAX = (2 << 20) / BLOCK_BYTES;
 
-    private final ObjectStore store;
+    /// Such a request does not wait for the long ones of other queries.
+    private static final int SHORT_BLOCKS_MAX = 12;
+
+    /// Of all longer requests at a time, whose replies pass through the heap.
+    private static final int TRAVELLING_BLOCKS_MAX =
+            (int) Math.max(REQUEST_BLOCKS_MAX, HeapLimit.of(64L << 20, 32) / BLOCK_BYTES);
+
+    private final FileCache disk;
     private final Semaphore places;
-    private final long blocksMax;
+    private final Semaphore travelling = new Semaphore(TRAVELLING_BLOCKS_MAX, true);
+    private final long heldMax;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition fetchEnded = lock.newCondition();
 
     /// Least recently used first.
-    private final LinkedHashMap<Key, byte[]> blocks = new LinkedHashMap<>(64, 0.75f, true);
+    private final LinkedHashMap<Key, byte[]> held = new LinkedHashMap<>(64, 0.75f, true);
 
-    private final Set<Key> fetching = new HashSet<>();
+    private final Set<Request> fetching = new HashSet<>();
 
-    private record Key(String object, long number) {}
+    private record Key(String object, int number) {}
 
-    /// @param places each request takes one
-    BlockCache(ObjectStore store, Semaphore places, long bytesMax) {
-        this.places = places;
-        this.store = store;
-        this.blocksMax = bytesMax / BLOCK_BYTES;
+    /// @param end the block behind the last
+    private record Request(StoredFile file, int first, int end) {
+        int blockCount() {
+            return end - first;
+        }
+
+        boolean overlaps(Request other) {
+            return first < other.end && other.first < end && file.equals(other.file);
+        }
     }
 
+    /// @param places each request takes one
+    /// @param heldBytesMax of the blocks in memory
+    BlockCache(FileCache disk, Semaphore places, long heldBytesMax) {
+        this.places = places;
+        this.disk = disk;
+        this.heldMax = heldBytesMax / BLOCK_BYTES;
+    }
+
+    /// Forgets those in memory.
     void clear() {
         lock.lock();
         try {
-            blocks.clear();
+            held.clear();
         } finally {
             lock.unlock();
         }
     }
 
-    static int numberOf(long position) {
-        return Math.toIntExact(position / BLOCK_BYTES);
+    /// How much it can keep now.
+    long roomBytes() {
+        return Math.max(disk.roomBytes(), heldMax * BLOCK_BYTES);
     }
 
-    long bytesMax() {
-        return blocksMax * BLOCK_BYTES;
-    }
-
-    /// Fetches those of some blocks that are not here, with all requests at once. Blocks that lie
-    /// close share a request.
+    /// Fetches those of some blocks that are not here.
     ///
-    /// @throws TerraneException.Corrupt as [#read]
-    void load(StoredFile file, BitSet numbers, StoreTraffic traffic) throws InterruptedException {
+    /// @param requestsMax at a time
+    /// @throws TerraneException.Corrupt if the object does not exist or is too short
+    void load(StoredFile file, BitSet numbers, int requestsMax, StoreTraffic traffic)
+            throws InterruptedException {
         var missing = missing(file, numbers);
-        var requests = new ArrayList<Transfers.Transfer>();
-        for (int next = missing.nextSetBit(0); next >= 0; ) {
+        if (missing.isEmpty()) {
+            return;
+        }
+        var requests = requests(file, missing, GAP_BLOCKS_MAX);
+        if (requests.size() > FileFetcher.FETCHES_MAX) {
+            requests = requests(file, missing, WIDE_GAP_BLOCKS_MAX);
+        }
+        int longest = requests.stream().mapToInt(Request::blockCount).max().orElseThrow();
+        // More would only stand in line before those of other queries.
+        int atOnce = Math.min(requestsMax, TRAVELLING_BLOCKS_MAX / longest);
+        Transfers.runAll(
+                requests.stream()
+                        .<Transfers.Transfer>map(each -> () -> send(each, traffic))
+                        .toList(),
+                atOnce);
+    }
+
+    private static List<Request> requests(StoredFile file, BitSet numbers, int gapMax) {
+        var requests = new ArrayList<Request>();
+        for (int next = numbers.nextSetBit(0); next >= 0; ) {
             int first = next;
             int last = first;
-            while (next >= 0
-                    && next - last <= GAP_BLOCKS_MAX + 1
-                    && next - first < REQUEST_BLOCKS_MAX) {
+            while (next >= 0 && next - last <= gapMax + 1 && next - first < REQUEST_BLOCKS_MAX) {
                 last = next;
-                next = missing.nextSetBit(next + 1);
+                next = numbers.nextSetBit(next + 1);
             }
-            var found = new byte[last - first + 1][];
-            requests.add(() -> load(file, first, found, 0, traffic));
+            requests.add(new Request(file, first, last + 1));
         }
-        if (!requests.isEmpty()) {
-            Transfers.runAll(requests, FileFetcher.FETCHES_MAX);
-        }
+        return requests;
     }
 
-    private BitSet missing(StoredFile file, BitSet numbers) {
-        var missing = new BitSet();
+    /// Those of some blocks that are not here.
+    BitSet missing(StoredFile file, BitSet numbers) {
+        var missing = (BitSet) numbers.clone();
+        disk.parts(file).ifPresent(parts -> parts.removeFrom(missing));
+        for (int at = missing.nextSetBit(0); at >= 0; at = missing.nextSetBit(at + 1)) {
+            missing.set(at, held(file, at) == null);
+        }
+        return missing;
+    }
+
+    private byte @Nullable [] held(StoredFile file, int number) {
         lock.lock();
         try {
-            numbers.stream()
-                    .filter(number -> blocks.get(new Key(file.object(), number)) == null)
-                    .forEach(missing::set);
-            return missing;
+            return held.isEmpty() ? null : held.get(new Key(file.object(), number));
         } finally {
             lock.unlock();
         }
     }
 
-    /// Fills `found` with the blocks from `first` on.
-    ///
-    /// @return whether it sent a request
-    private boolean load(
-            StoredFile file, long first, byte[][] found, int aheadBlocks, StoreTraffic traffic)
-            throws InterruptedException {
-        var claimed = findOrClaim(file, first, found, aheadBlocks);
-        if (!claimed.isEmpty()) {
-            var fetched = fetch(file, claimed, traffic);
-            int from = (int) (claimed.getFirst().number() - first);
-            for (int i = 0; i < fetched.size() && from + i < found.length; i++) {
-                found[from + i] = fetched.get(i);
+    private void send(Request request, StoreTraffic traffic) throws InterruptedException {
+        int weight = request.blockCount() <= SHORT_BLOCKS_MAX ? 0 : request.blockCount();
+        if (weight > 0) {
+            travelling.acquire(weight);
+        }
+        try {
+            claim(request);
+            try {
+                fetchMissing(request, traffic);
+            } finally {
+                release(request);
             }
+        } finally {
+            travelling.release(weight);
         }
-        return !claimed.isEmpty();
     }
 
-    /// Reads `length` bytes, above 0, into the begin of `target`.
-    ///
-    /// @param aheadBytes how many more to fetch if a request is needed
-    /// @return whether it sent a request
-    /// @throws TerraneException.Corrupt if the object does not exist or is too short
-    boolean read(
-            StoredFile file,
-            long position,
-            byte[] target,
-            int length,
-            int aheadBytes,
-            StoreTraffic traffic)
-            throws InterruptedException {
-        long first = position / BLOCK_BYTES;
-        var found = new byte[(int) ((position + length - 1) / BLOCK_BYTES - first + 1)][];
-        boolean isFetched = load(file, first, found, aheadBytes / BLOCK_BYTES, traffic);
-        int from = (int) (position % BLOCK_BYTES);
-        int done = 0;
-        for (byte[] block : found) {
-            int count = Math.min(length - done, block.length - from);
-            System.arraycopy(block, from, target, done, count);
-            done += count;
-            from = 0;
-        }
-        return isFetched;
-    }
-
-    /// Fills `found` with the blocks that are here.
-    ///
-    /// @return adjacent blocks that the caller must fetch; they include all that are missing
-    private List<Key> findOrClaim(StoredFile file, long first, byte[][] found, int aheadBlocks)
-            throws InterruptedException {
+    private void claim(Request request) throws InterruptedException {
         lock.lockInterruptibly();
         try {
-            while (LongStream.range(first, first + found.length)
-                    .anyMatch(number -> fetching.contains(new Key(file.object(), number)))) {
+            while (fetching.stream().anyMatch(request::overlaps)) {
                 fetchEnded.await();
             }
-            int from = found.length;
-            int to = -1;
-            for (int i = 0; i < found.length; i++) {
-                byte[] block = blocks.get(new Key(file.object(), first + i));
-                if (block == null) {
-                    from = Math.min(from, i);
-                    to = i;
-                } else {
-                    found[i] = block;
-                }
-            }
-            var claimed = new ArrayList<Key>();
-            if (to < 0) {
-                return claimed;
-            }
-            long last = Math.min(first + to + aheadBlocks, (file.sizeBytes() - 1) / BLOCK_BYTES);
-            for (long number = first + from; number <= last; number++) {
-                var key = new Key(file.object(), number);
-                if ((number > first + to && blocks.containsKey(key)) || !fetching.add(key)) {
-                    break;
-                }
-                claimed.add(key);
-            }
-            return claimed;
+            fetching.add(request);
         } finally {
             lock.unlock();
         }
     }
 
-    private List<byte[]> fetch(StoredFile file, List<Key> claimed, StoreTraffic traffic)
-            throws InterruptedException {
-        var fetched = new ArrayList<byte[]>();
-        try {
-            long start = claimed.getFirst().number() * BLOCK_BYTES;
-            int length =
-                    (int) Math.min((long) claimed.size() * BLOCK_BYTES, file.sizeBytes() - start);
-            byte[] bytes;
-            places.acquire();
-            try {
-                bytes = file.read(store, start, length, traffic);
-            } finally {
-                places.release();
-            }
-            for (int at = 0; at < length; at += BLOCK_BYTES) {
-                fetched.add(Arrays.copyOfRange(bytes, at, Math.min(length, at + BLOCK_BYTES)));
-            }
-            return fetched;
-        } finally {
-            endFetch(claimed, fetched);
-        }
-    }
-
-    private void endFetch(List<Key> claimed, List<byte[]> fetched) {
+    private void release(Request request) {
         lock.lock();
         try {
-            claimed.forEach(fetching::remove);
-            for (int i = 0; i < fetched.size(); i++) {
-                blocks.put(claimed.get(i), fetched.get(i));
-            }
-            while (blocks.size() > blocksMax) {
-                blocks.pollFirstEntry();
-            }
+            fetching.remove(request);
             fetchEnded.signalAll();
         } finally {
             lock.unlock();
         }
+    }
+
+    private void fetchMissing(Request request, StoreTraffic traffic) throws InterruptedException {
+        var file = request.file();
+        var all = new BitSet();
+        all.set(request.first(), request.end());
+        var missing = missing(file, all);
+        if (missing.isEmpty()) {
+            return;
+        }
+        long start = (long) missing.nextSetBit(0) * BLOCK_BYTES;
+        long end = Math.min((long) missing.length() * BLOCK_BYTES, file.sizeBytes());
+        byte[] bytes = fetch(file, start, (int) (end - start), traffic);
+        if (disk.roomBytes() < heldMax * BLOCK_BYTES || !disk.addPart(file, start, bytes)) {
+            hold(file, start, bytes);
+        }
+    }
+
+    /// Fetches a range with one request, and does not keep it.
+    byte[] fetch(StoredFile file, long position, int length, StoreTraffic traffic)
+            throws InterruptedException {
+        places.acquire();
+        try {
+            return file.read(disk.store(), position, length, traffic);
+        } finally {
+            places.release();
+        }
+    }
+
+    private void hold(StoredFile file, long position, byte[] bytes) {
+        lock.lock();
+        try {
+            for (int at = 0; at < bytes.length; at += BLOCK_BYTES) {
+                held.put(
+                        new Key(file.object(), PartialCopy.blockOf(position + at)),
+                        Arrays.copyOfRange(bytes, at, Math.min(bytes.length, at + BLOCK_BYTES)));
+            }
+            while (held.size() > heldMax) {
+                held.pollFirstEntry();
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// Whether all blocks of a file would come to lie on the disk.
+    boolean canComplete(StoredFile file) {
+        boolean hasRoom = disk.roomBytes() >= Math.max(file.sizeBytes(), heldMax * BLOCK_BYTES);
+        lock.lock();
+        try {
+            return hasRoom
+                    && held.keySet().stream().noneMatch(key -> key.object().equals(file.object()));
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// Reads `length` bytes into the begin of `target`, without a request.
+    ///
+    /// @return false if some are not here
+    boolean read(StoredFile file, long position, byte[] target, int length) {
+        var parts = disk.parts(file).orElse(null);
+        if (parts != null && parts.read(position, target, 0, length)) {
+            return true;
+        }
+        for (int done = 0; done < length; ) {
+            int from = (int) ((position + done) % BLOCK_BYTES);
+            int count = Math.min(length - done, BLOCK_BYTES - from);
+            byte[] block = held(file, PartialCopy.blockOf(position + done));
+            if (block != null) {
+                System.arraycopy(block, from, target, done, count);
+            } else if (parts == null || !parts.read(position + done, target, done, count)) {
+                return false;
+            }
+            done += count;
+        }
+        return true;
     }
 }

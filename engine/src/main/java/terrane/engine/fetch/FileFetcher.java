@@ -5,14 +5,12 @@ import terrane.core.TerraneException;
 import terrane.core.time.Threads;
 import terrane.engine.series.FileCaches;
 import terrane.engine.storage.FileCache;
+import terrane.engine.storage.StoreTraffic;
 import terrane.engine.storage.StoredFile;
 import terrane.engine.storage.Transfers;
 
 import java.io.IOException;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
@@ -20,8 +18,6 @@ import java.util.concurrent.Semaphore;
 /// Has what the queries of a datanode share when they fetch files: the caches, and the limit of
 /// fetches at a time (decision 0076). Thread-safe.
 public final class FileFetcher {
-    private static final System.Logger LOG = System.getLogger(FileFetcher.class.getName());
-
     /// Small files at a time. A store runs 32 more requests, for flushes and manifests.
     static final int FETCHES_MAX = 64;
 
@@ -31,20 +27,15 @@ public final class FileFetcher {
     /// Large files share the bandwidth, so only four of them are fetched at a time.
     private static final int WEIGHT_MAX = FETCHES_MAX / 4;
 
-    /// Enough for all columns of one series in a wide table.
-    private static final int RANGES_MIN = 48;
+    /// Searches for few series at a time. They mostly wait for the store.
+    private static final int SEARCHES_MAX = 32;
 
-    private static final int COUNTED_FILES_MAX = 4_096;
+    /// One for many may take much memory, so no more of these run at a time than in one scan.
+    private static final int LARGE_SEARCH_WEIGHT = SEARCHES_MAX / 4;
 
-    /// A search for series may take much memory, so no more run at a time than in one scan.
-    private static final int SEARCHES_MAX = 4;
-
-    /// Downloads for which no query waits take at most half of the places.
-    private static final int LATER_DOWNLOADS_MAX = 2;
-
-    /// Each query that does without a local copy counts as this part of a download, for its
-    /// planning.
-    private static final int USES_OF_DOWNLOAD = 16;
+    /// If a query lacks as much as so many large files, it also reads ranges of files that are so
+    /// many times smaller.
+    private static final int MANY_FILES = 4;
 
     private final FileCache cache;
     private final FileCaches learned;
@@ -52,15 +43,7 @@ public final class FileFetcher {
     private final long rangedBytesMin;
     private final Semaphore places = new Semaphore(FETCHES_MAX, true);
 
-    /// How many ranges were fetched of each file; least recently read first.
-    private final LinkedHashMap<String, Integer> ranges = new LinkedHashMap<>(16, 0.75f, true);
-
-    /// What queries have spent on each file, in bytes; least recently read first.
-    private final LinkedHashMap<String, Long> spent = new LinkedHashMap<>(16, 0.75f, true);
-
-    /// By the names of the objects.
-    private final Map<String, Thread> laterDownloads = new HashMap<>();
-
+    private final LaterDownloads later = new LaterDownloads(this::downloadSlowly);
     private final Semaphore searches = new Semaphore(SEARCHES_MAX, true);
 
     public FileFetcher(FileCache cache) {
@@ -69,12 +52,12 @@ public final class FileFetcher {
 
     /// @param learned those of the scans
     /// @param rangedBytesMin smaller files come faster as a whole than in some ranges
-    /// @param blockBytesMax of the ranges that stay in memory
+    /// @param blockBytesMax of the ranges that stay in memory, if the cache has less room
     FileFetcher(FileCache cache, FileCaches learned, long rangedBytesMin, long blockBytesMax) {
         this.cache = cache;
         this.learned = learned;
         this.rangedBytesMin = rangedBytesMin;
-        this.blocks = new BlockCache(cache.store(), places, blockBytesMax);
+        this.blocks = new BlockCache(cache, places, blockBytesMax);
     }
 
     /// Empties the caches, but for the files that are open.
@@ -83,25 +66,16 @@ public final class FileFetcher {
         cache.evictUnused();
         blocks.clear();
         learned.clear();
-        synchronized (this) {
-            ranges.clear();
-            spent.clear();
-        }
     }
 
     /// Ends the downloads for which no query waits, and blocks until they have ended.
     public void stopDownloads() {
-        List<Thread> threads;
-        synchronized (this) {
-            threads = List.copyOf(laterDownloads.values());
-        }
-        threads.forEach(Thread::interrupt);
-        threads.forEach(FileFetcher::awaitEnd);
+        later.stop();
     }
 
     /// Waits for a thread that was interrupted or is about to end, and keeps the caller's
     /// interrupt.
-    private static void awaitEnd(Thread thread) {
+    static void awaitEnd(Thread thread) {
         boolean isInterrupted = false;
         while (thread.isAlive()) {
             try {
@@ -119,9 +93,8 @@ public final class FileFetcher {
         return learned;
     }
 
-    /// The most that a scan gets of one file in ranges: those of a few files must fit into memory.
-    long planBytesMax() {
-        return blocks.bytesMax() / 4;
+    LaterDownloads later() {
+        return later;
     }
 
     FileCache cache() {
@@ -132,8 +105,11 @@ public final class FileFetcher {
         return blocks;
     }
 
-    boolean isWorthRanges(StoredFile file) {
-        return file.sizeBytes() >= rangedBytesMin;
+    /// @param missingBytes of all files that a query lacks
+    boolean isWorthRanges(StoredFile file, long missingBytes) {
+        boolean areMany = missingBytes >= MANY_FILES * rangedBytesMin;
+        return file.sizeBytes() >= (areMany ? rangedBytesMin / MANY_FILES : rangedBytesMin)
+                || cache.parts(file).isPresent();
     }
 
     /// Waits for a place among the node's fetches, and runs one.
@@ -147,48 +123,26 @@ public final class FileFetcher {
         }
     }
 
-    /// Counts a request for a range.
+    /// Fetches what the cache lacks of a large file, in ranges: one connection is far slower than
+    /// the network.
     ///
-    /// @return whether the ranges of this file have cost as much as its download would
-    synchronized boolean countRange(StoredFile file) {
-        int count = ranges.merge(file.object(), 1, Integer::sum);
-        if (ranges.size() > COUNTED_FILES_MAX) {
-            ranges.pollFirstEntry();
+    /// @param requestsMax at a time
+    /// @return empty if the caller must download it as a whole
+    Optional<FileCache.Handle> complete(StoredFile file, int requestsMax, StoreTraffic traffic)
+            throws InterruptedException {
+        if (!isWorthRanges(file, 0) || cache.has(file.object()) || !blocks.canComplete(file)) {
+            return Optional.empty();
         }
-        return count >= Math.max(RANGES_MIN, file.sizeBytes() / BYTES_OF_REQUEST);
+        blocks.load(file, Blocks.between(0, file.sizeBytes()), requestsMax, traffic);
+        return cache.openIfComplete(file);
     }
 
-    synchronized void forgetRanges(StoredFile file) {
-        ranges.remove(file.object());
-    }
-
-    /// Counts a query that got only parts of a file. When such queries have cost half of what its
-    /// download would, downloads it in the background.
-    synchronized void countParts(StoredFile file, long sizeBytes) {
-        long all =
-                spent.merge(
-                        file.object(), sizeBytes + file.sizeBytes() / USES_OF_DOWNLOAD, Long::sum);
-        if (all >= file.sizeBytes() / 2 && laterDownloads.size() < LATER_DOWNLOADS_MAX) {
-            spent.remove(file.object());
-            laterDownloads.computeIfAbsent(
-                    file.object(), _ -> Threads.virtual("download", () -> download(file)));
-        }
-        if (spent.size() > COUNTED_FILES_MAX) {
-            spent.pollFirstEntry();
-        }
-    }
-
-    private void download(StoredFile file) {
-        try {
+    private void downloadSlowly(StoredFile file) throws InterruptedException {
+        var copy = complete(file, 2, new StoreTraffic());
+        if (copy.isPresent()) {
+            copy.get().close();
+        } else {
             run(file.sizeBytes(), () -> cache.open(file.object(), file.sizeBytes()).close());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (TerraneException e) {
-            LOG.log(System.Logger.Level.DEBUG, "file was not downloaded: {0}", e.text());
-        } finally {
-            synchronized (this) {
-                laterDownloads.remove(file.object());
-            }
         }
     }
 
@@ -198,10 +152,13 @@ public final class FileFetcher {
     }
 
     /// Runs the search on a platform thread. When this returns or throws, it runs no more.
-    <T> T compute(Search<T> search) throws IOException, InterruptedException {
+    ///
+    /// @param isLarge whether it may take much memory
+    <T> T compute(boolean isLarge, Search<T> search) throws IOException, InterruptedException {
+        int weight = isLarge ? LARGE_SEARCH_WEIGHT : 1;
         var task = new FutureTask<>(search::run);
         var thread = Threads.platform("plan-pages", task);
-        searches.acquire();
+        searches.acquire(weight);
         try {
             thread.start();
             return task.get();
@@ -214,7 +171,7 @@ public final class FileFetcher {
         } finally {
             thread.interrupt();
             awaitEnd(thread);
-            searches.release();
+            searches.release(weight);
         }
     }
 }

@@ -1,94 +1,77 @@
 package terrane.engine.fetch;
 
-import terrane.core.TerraneException;
-import terrane.core.scan.RowExpr;
-import terrane.core.scan.ScanRequest;
 import terrane.core.scan.SeriesChoice;
+import terrane.core.table.Column;
 import terrane.core.table.TableSchema;
 import terrane.engine.compute.TagFilters;
+import terrane.engine.fetch.PagePlan.Tier;
+import terrane.engine.fetch.WantedRows.Use;
+import terrane.engine.flat.OwnRows;
 import terrane.engine.manifest.Manifest;
+import terrane.engine.page.ScanCache;
 import terrane.engine.parquet.FileColumn;
 import terrane.engine.parquet.PageLayout;
 import terrane.engine.parquet.ParquetFooter;
-import terrane.engine.parquet.ParquetFooter.Extent;
-import terrane.engine.series.DataFileRows;
 import terrane.engine.series.SeriesRequest;
-import terrane.engine.series.SeriesSelector;
-import terrane.engine.series.WantedSeries;
-import terrane.engine.tags.FileSeries;
 
 import java.io.IOException;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 
 /// Finds out which pages of a file in shared storage a scan will read, so that they can be fetched
-/// together. For that it fetches the tags or the index of series, and perhaps the times. A plan is
-/// only a forecast: a scan gets what it lacks by a request of its own. Thread-safe.
+/// together. A plan is only a forecast: a scan gets what it lacks by [ReadAhead]. Thread-safe.
 final class PagePlanner {
-    /// A smaller index comes as a whole, because a search reads its blocks one after the other.
-    private static final int INDEX_BYTES_MAX = 2 << 20;
+    /// So much more of all files of a query costs less than another round trip.
+    private static final int CHEAP_BYTES = 2 << 20;
 
-    /// Series that are closer than this count as one range of rows.
-    private static final int GAP_ROWS_MAX = 1_024;
+    /// And so much of one file less than another request.
+    private static final int CHEAP_BYTES_MIN = 128 << 10;
 
     private final TableSchema schema;
     private final WantedRows wanted;
-    private final TagFilters tagFilters;
-    private final long firstRowsMax;
     private final SeriesRequest request;
-    private final SeriesSelector selector;
-    private final boolean choosesSeries;
+    private final TagFilters tagFilters;
     private final FileFetcher fetcher;
+    private final boolean isJava;
+    private final boolean choosesSeries;
+    private final boolean testsRows;
+    private final long cheapBytes;
 
-    /// @param blocks the numbers of those with the pages, as [BlockCache] has them
-    /// @param rowCount how many rows the scan wants
-    record Plan(BitSet blocks, long rowCount) {
-        long sizeBytes() {
-            return (long) blocks.cardinality() * BlockCache.BLOCK_BYTES;
-        }
-
-        /// For both scans.
-        Plan plus(Plan other) {
-            var both = (BitSet) blocks.clone();
-            both.or(other.blocks);
-            return new Plan(both, rowCount + other.rowCount);
-        }
-    }
-
-    /// @param to the row behind the last
-    private record RowRange(int from, int to) {}
-
-    /// @param wanted names only columns of the schema
-    PagePlanner(TableSchema schema, WantedRows wanted, FileFetcher fetcher) {
+    /// @param wanted [fits][WantedRows#fits] the schema
+    /// @param isJava false if DuckDB gets all rows of the series, and tests them
+    /// @param fileCount how many files the query lacks
+    PagePlanner(
+            TableSchema schema,
+            WantedRows wanted,
+            boolean isJava,
+            int fileCount,
+            FileFetcher fetcher) {
         this.schema = schema;
         this.wanted = wanted;
         this.fetcher = fetcher;
+        this.isJava = isJava;
         this.request = SeriesRequest.of(wanted.rows(), schema);
-        this.selector =
-                new SeriesSelector(
-                        schema, request.tagConditions(), wanted.choice(), fetcher.learned());
         this.tagFilters = new TagFilters(request, wanted.filters());
         this.choosesSeries =
                 !request.tagConditions().isEmpty()
                         || !tagFilters.isEmpty()
                         || !wanted.choice().equals(SeriesChoice.ALL);
-        // It is not known how far a scan must read for rows that pass a test.
-        boolean testsRows =
-                !request.rowConditions().isEmpty()
-                        || wanted.filters().stream()
-                                .flatMap(RowExpr::columnIds)
-                                .anyMatch(id -> request.place(id) >= 0);
-        this.firstRowsMax = testsRows ? ScanRequest.NO_LIMIT : wanted.firstRowsMax();
+        this.testsRows = wanted.testedIds().anyMatch(id -> request.place(id) >= 0);
+        this.cheapBytes = Math.max(CHEAP_BYTES_MIN, CHEAP_BYTES / fileCount);
     }
 
     /// False if the scan reads most of the file anyway, which then needs no look at its footer.
     boolean canSaveBytes(Manifest.DataFile file) {
         return choosesSeries
+                || testsRows
+                || picksRows(false)
                 || isCutByTime(file)
-                || firstRowsMax < file.rowCount()
-                || 2 * (request.columns().size() - 1) < schema.fields().size();
+                || wanted.firstRowsMax() < file.rowCount()
+                || request.columns().size() - 1 < schema.fields().size();
     }
 
     private boolean isCutByTime(Manifest.DataFile file) {
@@ -96,126 +79,145 @@ final class PagePlanner {
         return times.from() > file.minTime() || times.to() < file.maxTime();
     }
 
+    /// Whether the scan may need some columns for few of its rows only.
+    private boolean picksRows(boolean hasTests) {
+        return isJava
+                && switch (wanted.use()) {
+                    case Use.Bulk _ -> false;
+                    case Use.Matches _ -> hasTests;
+                    case Use.Best _, Use.Ends _ -> true;
+                };
+    }
+
     /// @throws TerraneException as [RemoteFile#fetch]
-    Plan plan(Manifest.DataFile file, ParquetFooter footer, RemoteFile remote)
+    PagePlan plan(Manifest.DataFile file, ParquetFooter footer, RemoteFile remote)
             throws IOException, InterruptedException {
-        var blocks = new BitSet();
-        var ranges = List.of(new RowRange(0, footer.rowCount()));
-        // Without conditions, to load very many series would cost more than it can save.
-        if (choosesSeries || (isCutByTime(file) && footer.seriesIndex().isEmpty())) {
-            remote.fetch(seriesBlocks(file, footer, remote.path()));
-            ranges = rows(file, footer, remote);
-        } else {
-            blocks.or(seriesBlocks(file, footer, remote.path()));
+        // The plan of another scan with the same hash would only cost time.
+        var key =
+                new ScanCache.Key(
+                        file.name(),
+                        PagePlan.class,
+                        Objects.hash(wanted.within(file.times()), isJava, schema.version()));
+        if (fetcher.learned().pages().find(key) instanceof PagePlan known) {
+            return known;
         }
-        ranges = first(ranges, firstRowsMax);
-        long rowCount = ranges.stream().mapToLong(range -> range.to() - range.from()).sum();
-        for (var column : request.columns()) {
-            blocks.or(blocks(footer, column.id(), ranges));
+        var keys =
+                Stream.concat(schema.tags().stream().map(Column::id), alwaysRead())
+                        .flatMap(id -> footer.extents(id).stream());
+        var basic =
+                new PagePlan(
+                        Map.of(
+                                Tier.INDEX,
+                                Blocks.ofIndex(footer),
+                                Tier.KEYS,
+                                Blocks.of(keys.toList())),
+                        0);
+        remote.expect(basic, footer);
+        var forecast = new RowForecast(wanted, request, fetcher, file, footer, remote);
+        if (forecast.searchesIndex() && Blocks.sizeBytes(basic.of(Tier.INDEX)) <= cheapBytes) {
+            remote.fetch(basic.of(Tier.INDEX));
         }
-        blocks.or(blocks(footer, FileColumn.STATE.fieldId(), ranges));
-        for (var condition : request.rowConditions()) {
-            footer.words(condition.columnId()).ifPresent(words -> add(words.extents(), blocks));
-        }
-        return new Plan(blocks, rowCount);
+        var plan =
+                basic.plus(
+                        forecast.isFlat()
+                                ? flat(file, footer, forecast)
+                                : bySeries(file, footer, forecast));
+        fetcher.learned().pages().put(key, plan);
+        return plan;
     }
 
-    /// What is needed to find the series.
-    private BitSet seriesBlocks(Manifest.DataFile file, ParquetFooter footer, Path path)
-            throws IOException {
-        var blocks = new BitSet();
-        if (selector.searchesIndex(file.name(), path)) {
-            footer.seriesIndex()
-                    .filter(index -> index.length() <= INDEX_BYTES_MAX)
-                    .map(index -> new Extent(index.position(), index.position() + index.length()))
-                    .ifPresent(extent -> add(List.of(extent), blocks));
-        } else if (fetcher.learned().indexes().known(file.name()).isEmpty()) {
-            add(FileSeries.extents(footer, schema), blocks);
-        }
-        return blocks;
+    private Stream<Integer> alwaysRead() {
+        return Stream.of(schema.timeIndex().id(), FileColumn.STATE.fieldId());
     }
 
-    /// The rows of the wanted series, in the order of the file.
-    private List<RowRange> rows(Manifest.DataFile file, ParquetFooter footer, RemoteFile remote)
-            throws IOException, InterruptedException {
-        var index = fetcher.compute(() -> selector.index(file.name(), remote.path()));
-        var chosen =
-                fetcher.compute(() -> {
-                    var found = new WantedSeries(selector).of(index.series());
-                    tagFilters.narrow(index.series(), found);
-                    return found;
-                });
-        var series =
-                chosen.stream()
-                        .mapToObj(at ->
-                                new RowRange(index.index().firstRow(at), index.index().endRow(at)))
+    private PagePlan flat(Manifest.DataFile file, ParquetFooter footer, RowForecast forecast) {
+        var all = forecast.all().rows();
+        boolean hasTests = wanted.testedIds().findAny().isPresent() || isCutByTime(file);
+        var rows = first(isJava ? forecast.ofStatistics(all, true) : all, hasTests);
+        var ids = Stream.concat(wanted.rows().columnIds().stream(), wanted.testedIds()).toList();
+        // Which rows a region owns is found for whole row groups.
+        var groups =
+                rows.stream()
+                        .map(each ->
+                                new RowStretch(
+                                        each.from(),
+                                        footer.groupEnd(footer.groupOf(each.to() - 1))))
                         .toList();
-        long rowCount = series.stream().mapToLong(range -> range.to() - range.from()).sum();
-        // Times spare pages only where a series has several.
-        if (!isCutByTime(file)
-                || firstRowsMax == 0
-                || rowCount <= (long) series.size() * PageLayout.PAGE_ROWS_MAX) {
-            return series;
-        }
-        int timeId = schema.timeIndex().id();
-        var timeBlocks = blocks(footer, timeId, series);
-        if ((long) timeBlocks.cardinality() * BlockCache.BLOCK_BYTES > fetcher.planBytesMax()) {
-            return series;
-        }
-        remote.fetch(timeBlocks);
-        return fetcher.compute(() -> {
-            try (var rows =
-                    new DataFileRows(
-                            file.name(), remote.path(), index, timeId, fetcher.learned().pages())) {
-                return ofTimes(series, rows);
-            }
-        });
+        return pages(footer, ids, new RowForecast.Chosen(rows, false), hasTests)
+                .plus(Tier.SURE, Blocks.of(footer, OwnRows.tagIds(request), groups))
+                .plus(Tier.COLUMNS, Blocks.of(footer, ids, all));
     }
 
-    private List<RowRange> ofTimes(List<RowRange> series, DataFileRows rows) throws IOException {
-        var times = wanted.rows().times();
-        var ranges = new ArrayList<RowRange>();
-        for (var all : series) {
-            int from = rows.firstAtOrAfter(all.from(), all.to(), times.from());
-            int to =
-                    times.to() == Long.MAX_VALUE
-                            ? all.to()
-                            : rows.firstAtOrAfter(from, all.to(), times.to() + 1);
-            ranges.add(new RowRange(from, to));
+    private PagePlan bySeries(Manifest.DataFile file, ParquetFooter footer, RowForecast forecast)
+            throws IOException, InterruptedException {
+        var ids = request.columns().stream().map(Column::id).toList();
+        var head = new BitSet();
+        var series = forecast.all();
+        boolean needsOrder = isCutByTime(file) || wanted.use() instanceof Use.Ends;
+        if (forecast.searchesIndex()) {
+            series = forecast.search();
+        } else if (choosesSeries || (needsOrder && footer.seriesIndex().isEmpty())) {
+            series = forecast.match(tagFilters);
+        } else {
+            head = forecast.seriesBlocks();
         }
-        return ranges;
+        var columns = Blocks.of(footer, ids, series.rows());
+        var rows = series.rows();
+        if (series.areSeries() && isCutByTime(file) && haveSeveralPages(rows, columns)) {
+            rows = forecast.ofTimes(rows);
+        }
+        rows =
+                first(
+                        forecast.ofWords(isJava ? forecast.ofStatistics(rows, false) : rows),
+                        testsRows);
+        return pages(footer, ids, new RowForecast.Chosen(rows, series.areSeries()), testsRows)
+                .plus(Tier.HEAD, head)
+                .plus(Tier.COLUMNS, columns);
     }
 
-    private static List<RowRange> first(List<RowRange> ranges, long rowsMax) {
-        var first = new ArrayList<RowRange>();
-        long left = rowsMax;
-        for (int i = 0; i < ranges.size() && left > 0; i++) {
-            var range = ranges.get(i);
-            int count = (int) Math.min(left, range.to() - range.from());
-            first.add(new RowRange(range.from(), range.from() + count));
-            left -= count;
-        }
-        return first;
+    /// Times spare pages only where a series has several. Those of texts may be short.
+    private boolean haveSeveralPages(List<RowStretch> series, BitSet blocks) {
+        boolean hasMuchText =
+                SeriesRequest.textIds(request.columns()).length > 0
+                        && Blocks.sizeBytes(blocks) > cheapBytes;
+        long pageRows = hasMuchText ? Blocks.GAP_ROWS_MAX : PageLayout.PAGE_ROWS_MAX;
+        return wanted.firstRowsMax() > 0 && RowStretch.rowCount(series) > series.size() * pageRows;
     }
 
-    private static BitSet blocks(ParquetFooter footer, int fieldId, List<RowRange> ranges) {
-        var blocks = new BitSet();
-        int next = 0;
-        while (next < ranges.size()) {
-            int from = ranges.get(next).from();
-            int to = ranges.get(next++).to();
-            while (next < ranges.size() && ranges.get(next).from() - to <= GAP_ROWS_MAX) {
-                to = Math.max(to, ranges.get(next++).to());
-            }
-            add(footer.extents(fieldId, from, to), blocks);
-        }
-        return blocks;
+    /// It is not known how far a scan must read for rows that pass a test.
+    private List<RowStretch> first(List<RowStretch> rows, boolean hasTests) {
+        return hasTests ? rows : RowStretch.first(rows, wanted.firstRowsMax());
     }
 
-    private static void add(List<Extent> extents, BitSet blocks) {
-        for (var extent : extents) {
-            blocks.set(
-                    BlockCache.numberOf(extent.start()), BlockCache.numberOf(extent.end() - 1) + 1);
+    /// Divides the pages of some columns and rows into those that the scan will read, and those
+    /// that it may.
+    private PagePlan pages(
+            ParquetFooter footer, List<Integer> ids, RowForecast.Chosen chosen, boolean hasTests) {
+        var rows = chosen.rows();
+        var sure = new HashSet<>(ids);
+        if (picksRows(hasTests)) {
+            var keys =
+                    wanted.use() instanceof Use.Best best ? best.columnIds() : List.<Integer>of();
+            sure.retainAll(Stream.concat(wanted.testedIds(), keys.stream()).toList());
         }
+        alwaysRead().forEach(sure::add);
+        var others = ids.stream().filter(id -> !sure.contains(id)).toList();
+        var late = Blocks.of(footer, others, rows);
+        var likely = late;
+        var plan =
+                new PagePlan(
+                        Map.of(Tier.SURE, Blocks.of(footer, sure, rows), Tier.LATE, late),
+                        RowStretch.rowCount(rows));
+        if (wanted.use() instanceof Use.Ends(long count, boolean isLast)
+                && chosen.areSeries()
+                && !hasTests) {
+            likely =
+                    Blocks.of(
+                            footer,
+                            others,
+                            rows.stream().map(each -> each.end(count, isLast)).toList());
+            plan = plan.plus(Tier.ENDS, likely);
+        }
+        return Blocks.sizeBytes(likely) <= cheapBytes ? plan.plus(Tier.SURE, likely) : plan;
     }
 }

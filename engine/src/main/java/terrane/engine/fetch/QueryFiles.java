@@ -6,6 +6,7 @@ import terrane.core.TerraneException;
 import terrane.core.table.TableSchema;
 import terrane.engine.manifest.Manifest;
 import terrane.engine.manifest.RegionPaths;
+import terrane.engine.parquet.ParquetFooter;
 import terrane.engine.scan.ScanStep;
 import terrane.engine.storage.FileCache;
 import terrane.engine.storage.StoreTraffic;
@@ -16,9 +17,9 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -30,7 +31,11 @@ import java.util.stream.Collectors;
 /// The files that one query has open. It fetches those that are not in the cache many at a time.
 /// For one thread.
 public final class QueryFiles implements AutoCloseable {
-    /// A query that needs a larger part of a file gets all of it, which the next one then has.
+    /// A scan in Java that needs a larger part of a file gets all of it, which the next one then
+    /// has.
+    private static final double JAVA_PART_MAX = 0.75;
+
+    /// The same for DuckDB, whose copies of columns are not kept.
     private static final int BYTES_SHARE = 3;
 
     /// Of a larger part of the rows, DuckDB reads the columns faster itself.
@@ -98,7 +103,8 @@ public final class QueryFiles implements AutoCloseable {
             }
         }
         if (!missing.isEmpty()) {
-            var round = new Round(objects, need, isLarge);
+            var round =
+                    new Round(objects, need, isLarge, missing.stream().map(files::get).toList());
             var fetches =
                     missing.stream()
                             .<Transfers.Transfer>map(i -> () -> paths[i] = round.open(files.get(i)))
@@ -119,11 +125,18 @@ public final class QueryFiles implements AutoCloseable {
 
         private final Set<Integer> fieldIds;
 
+        private final long missingBytes;
+        private final ReadAhead.OfQuery readAhead;
+
         /// How much more may be fetched before the scan begins, without replacing what it needs.
-        private final AtomicLong aheadBytes = new AtomicLong(fetcher.blocks().bytesMax() / 2);
+        private final AtomicLong aheadBytes;
 
         /// @param isLarge whether the files would take much of the cache
-        Round(RegionPaths objects, Need need, boolean isLarge) {
+        Round(RegionPaths objects, Need need, boolean isLarge, List<Manifest.DataFile> missing) {
+            long roomBytes = fetcher.blocks().roomBytes();
+            this.aheadBytes = new AtomicLong(roomBytes / 2);
+            this.readAhead = new ReadAhead.OfQuery(roomBytes / 4);
+            this.missingBytes = missing.stream().mapToLong(Manifest.DataFile::sizeBytes).sum();
             this.objects = objects;
             this.need = need;
             this.isLarge = isLarge;
@@ -140,16 +153,27 @@ public final class QueryFiles implements AutoCloseable {
             this.planners =
                     canPlan
                             ? wanted.stream()
-                                    .map(each -> new PagePlanner(schema, each, fetcher))
+                                    .map(each ->
+                                            new PagePlanner(
+                                                    schema,
+                                                    each,
+                                                    isJava(),
+                                                    missing.size(),
+                                                    fetcher))
                                     .toList()
                             : List.of();
         }
 
+        private boolean isJava() {
+            return need.access() == Access.JAVA;
+        }
+
         Path open(Manifest.DataFile data) throws InterruptedException {
             var file = new StoredFile(objects.object(data), data.sizeBytes());
-            if (planners.isEmpty()
-                    || !fetcher.isWorthRanges(file)
-                    || !planners.stream().allMatch(planner -> planner.canSaveBytes(data))) {
+            boolean wantsParts =
+                    (isLarge && isJava())
+                            || planners.stream().allMatch(planner -> planner.canSaveBytes(data));
+            if (planners.isEmpty() || !wantsParts || !fetcher.isWorthRanges(file, missingBytes)) {
                 return copy(file, isLarge);
             }
             try {
@@ -170,29 +194,46 @@ public final class QueryFiles implements AutoCloseable {
 
         private Path openParts(Manifest.DataFile data, StoredFile file)
                 throws IOException, InterruptedException {
-            var remote = remote(file, false);
+            var completed =
+                    isLarge ? Optional.<FileCache.Handle>empty() : cache.openIfComplete(file);
+            if (completed.isPresent()) {
+                return keep(completed.get());
+            }
+            var remote = remote(file);
             var footer = fetcher.learned().head(data.name(), remote.path()).footer();
-            var plan = new PagePlanner.Plan(new BitSet(), 0);
+            var plan = PagePlan.EMPTY;
             for (var planner : planners) {
                 plan = plan.plus(planner.plan(data, footer, remote));
             }
-            long partBytesMax = file.sizeBytes() / BYTES_SHARE;
-            if (plan.sizeBytes() <= Math.min(partBytesMax, fetcher.planBytesMax())
-                    && (need.access() == Access.JAVA
-                            || plan.rowCount() <= data.rowCount() / ROWS_SHARE)) {
-                remote.expect(plan.blocks());
-                if (aheadBytes.addAndGet(-plan.sizeBytes()) >= 0) {
-                    remote.fetch(plan.blocks());
-                }
-                countParts(file, plan.sizeBytes());
-                return remote.path();
+            long planBytes = Blocks.sizeBytes(plan.needed());
+            boolean isPart =
+                    isJava()
+                            ? (isLarge || planBytes <= file.sizeBytes() * JAVA_PART_MAX)
+                            : (planBytes <= file.sizeBytes() / BYTES_SHARE
+                                    && plan.rowCount() <= data.rowCount() / ROWS_SHARE);
+            if (!isPart) {
+                return copy(file, footer);
             }
+            remote.expect(plan, footer);
+            boolean fits = remote.canKeep(plan.needed()) && aheadBytes.addAndGet(-planBytes) >= 0;
+            remote.fetch(fits ? plan.needed() : plan.of(PagePlan.Tier.HEAD));
+            countParts(file, 0);
+            return remote.path();
+        }
+
+        private void countParts(StoredFile file, long lostBytes) {
+            if (!isLarge) {
+                fetcher.later().count(file, lostBytes);
+            }
+        }
+
+        private Path copy(StoredFile file, ParquetFooter footer) throws InterruptedException {
             long columnBytes =
                     fieldIds.stream()
                             .flatMap(id -> footer.extents(id).stream())
                             .mapToLong(extent -> extent.end() - extent.start())
                             .sum();
-            boolean hasFewColumns = columnBytes <= partBytesMax;
+            boolean hasFewColumns = columnBytes <= file.sizeBytes() / BYTES_SHARE;
             var path = copy(file, isLarge || hasFewColumns);
             if (hasFewColumns) {
                 countParts(file, columnBytes);
@@ -200,14 +241,15 @@ public final class QueryFiles implements AutoCloseable {
             return path;
         }
 
-        private void countParts(StoredFile file, long sizeBytes) {
-            if (!isLarge) {
-                fetcher.countParts(file, sizeBytes);
-            }
-        }
-
         /// Makes a local copy. If there is no room for one, the scan reads from the store.
         private Path copy(StoredFile file, boolean onlyColumns) throws InterruptedException {
+            var whole =
+                    onlyColumns
+                            ? Optional.<FileCache.Handle>empty()
+                            : fetcher.complete(file, FileFetcher.FETCHES_MAX, traffic);
+            if (whole.isPresent()) {
+                return keep(whole.get());
+            }
             var path = new AtomicReference<Path>();
             try {
                 fetcher.run(
@@ -235,21 +277,21 @@ public final class QueryFiles implements AutoCloseable {
                     throw e;
                 }
             }
-            var remote = remote(file, true);
+            var remote = remote(file);
             remote.fetchTail();
             return remote.path();
+        }
+
+        private RemoteFile remote(StoredFile file) {
+            var remote = new RemoteFile(fetcher, file, readAhead, traffic);
+            releases.add(remote::release);
+            return remote;
         }
     }
 
     private Path keep(FileCache.Handle handle) {
         releases.add(handle::close);
         return handle.path();
-    }
-
-    private RemoteFile remote(StoredFile file, boolean hasNoRoom) {
-        var remote = new RemoteFile(fetcher, file, hasNoRoom, traffic);
-        releases.add(remote::release);
-        return remote;
     }
 
     @Override

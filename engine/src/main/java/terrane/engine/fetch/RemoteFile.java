@@ -1,53 +1,69 @@
 package terrane.engine.fetch;
 
-import org.jspecify.annotations.Nullable;
-
-import terrane.core.TerraneException;
+import terrane.engine.fetch.PagePlan.Tier;
+import terrane.engine.parquet.ParquetFooter;
+import terrane.engine.parquet.ParquetFooter.Extent;
 import terrane.engine.parquet.RangeReader;
-import terrane.engine.storage.FileCache;
 import terrane.engine.storage.StoreTraffic;
 import terrane.engine.storage.StoredFile;
+import terrane.engine.storage.Transfers;
 
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.BitSet;
-import java.util.Objects;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// Reads, for one query, only those ranges of a file in shared storage that its scan asks for. When
-/// the ranges have cost as much as the whole file would, it downloads that and reads on from there.
+/// Reads, for one query, those ranges of a file in shared storage that its scan asks for, and what
+/// [ReadAhead] adds.
 final class RemoteFile implements RangeReader {
-    /// Has the footer of most files.
-    private static final int TAIL_BYTES = 64 << 10;
+    private static final int TAIL_BYTES_MIN = 64 << 10;
+    private static final int TAIL_BYTES_MAX = 2 << 20;
 
-    /// For a scan that reads much of a file which the cache has no room for.
-    private static final int AHEAD_BYTES = 1 << 20;
+    /// This part of most files has their footer and the root of their index. Small ones need a
+    /// hundredth.
+    private static final int TAIL_SHARE = 512;
 
-    private final FileFetcher fetcher;
+    private final BlockCache blocks;
     private final StoredFile file;
+    private final ReadAhead.OfQuery query;
     private final StoreTraffic traffic;
     private final Path path;
+
+    /// Is held during the fetch after a miss, which mostly has what other threads lack.
     private final ReentrantLock lock = new ReentrantLock();
-    private FileCache.@Nullable Handle copy;
-    private volatile @Nullable RangeReader local;
-    private volatile boolean hasNoRoom;
-    private boolean isReleased;
 
-    /// Blocks that the scan will need, and that come together when it reads the first of them.
-    private final AtomicReference<BitSet> expected = new AtomicReference<>(new BitSet());
+    private volatile ReadAhead ahead;
 
-    /// @param hasNoRoom whether the cache has refused the file already
-    RemoteFile(FileFetcher fetcher, StoredFile file, boolean hasNoRoom, StoreTraffic traffic) {
-        this.fetcher = fetcher;
+    RemoteFile(
+            FileFetcher fetcher, StoredFile file, ReadAhead.OfQuery query, StoreTraffic traffic) {
+        this.blocks = fetcher.blocks();
         this.file = file;
-        this.hasNoRoom = hasNoRoom;
+        this.query = query;
         this.traffic = traffic;
         this.path = fetcher.cache().unusedPath();
+        this.ahead = new ReadAhead(basicPlan(file), Optional.empty(), query);
         RangeReader.Served.add(path, this);
+    }
+
+    private static PagePlan basicPlan(StoredFile file) {
+        long size = file.sizeBytes();
+        long tail =
+                Math.clamp(
+                        size / TAIL_SHARE,
+                        Math.clamp(size / 100, TAIL_BYTES_MIN, 2 * TAIL_BYTES_MIN),
+                        TAIL_BYTES_MAX);
+        return new PagePlan(
+                Map.of(
+                        Tier.HEAD,
+                        Blocks.between(Math.max(0, size - tail), size),
+                        Tier.FILE,
+                        Blocks.between(0, size)),
+                0);
     }
 
     /// For [RangeReader#open], until [#release].
@@ -57,25 +73,26 @@ final class RemoteFile implements RangeReader {
 
     /// Fetches what every scan reads first.
     void fetchTail() throws InterruptedException {
-        var tail = new BitSet();
-        tail.set(
-                BlockCache.numberOf(Math.max(0, file.sizeBytes() - TAIL_BYTES)),
-                BlockCache.numberOf(file.sizeBytes() - 1) + 1);
-        fetch(tail);
+        fetch(basicPlan(file).of(Tier.HEAD));
     }
 
-    /// Fetches blocks, all at once.
+    /// Fetches blocks, all at once, unless the cache could not keep them.
     ///
     /// @throws TerraneException.Unavailable if the store does not reply
     /// @throws TerraneException.Corrupt if the object does not exist or is too short
-    void fetch(BitSet blocks) throws InterruptedException {
-        fetcher.blocks().load(file, blocks, traffic);
+    void fetch(BitSet numbers) throws InterruptedException {
+        if (canKeep(numbers)) {
+            blocks.load(file, numbers, FileFetcher.FETCHES_MAX, traffic);
+        }
     }
 
-    /// Has these blocks fetched together when the scan first reads one of them, unless they are
-    /// there then.
-    void expect(BitSet blocks) {
-        expected.set(blocks);
+    boolean canKeep(BitSet numbers) {
+        return Blocks.sizeBytes(numbers) <= query.bytesMax();
+    }
+
+    /// Reads ahead by this plan from now on.
+    void expect(PagePlan plan, ParquetFooter footer) {
+        ahead = new ReadAhead(basicPlan(file).plus(plan), Optional.of(footer), query);
     }
 
     @Override
@@ -89,62 +106,44 @@ final class RemoteFile implements RangeReader {
     }
 
     @Override
+    public void prefetch(List<Extent> extents) throws IOException {
+        await(() -> fetch(Blocks.of(extents)));
+    }
+
+    @Override
     public void read(long position, byte[] target, int length) throws IOException {
         if (position < 0 || length > file.sizeBytes() - position) {
             throw new EOFException("file is shorter: object=" + file.object());
         }
-        var whole = local;
-        if (whole != null) {
-            whole.read(position, target, length);
-            return;
+        if (!blocks.read(file, position, target, length)) {
+            await(() -> readMissing(position, target, length));
         }
+    }
+
+    private void readMissing(long position, byte[] target, int length) throws InterruptedException {
+        lock.lockInterruptibly();
         try {
-            var blocks = Objects.requireNonNull(expected.get());
-            if (blocks.get(BlockCache.numberOf(position))
-                    && expected.compareAndSet(blocks, new BitSet())) {
-                fetch(blocks);
+            var lacking = blocks.missing(file, Blocks.between(position, position + length));
+            if (!lacking.isEmpty()) {
+                blocks.load(
+                        file, ahead.afterMiss(position, lacking), FileFetcher.FETCHES_MAX, traffic);
             }
-            if (length > 0
-                    && fetcher.blocks()
-                            .read(
-                                    file,
-                                    position,
-                                    target,
-                                    length,
-                                    hasNoRoom ? AHEAD_BYTES : 0,
-                                    traffic)
-                    && !hasNoRoom
-                    && fetcher.countRange(file)) {
-                download();
-            }
+        } finally {
+            lock.unlock();
+        }
+        if (!blocks.read(file, position, target, length)) { // they were evicted at once
+            System.arraycopy(blocks.fetch(file, position, length, traffic), 0, target, 0, length);
+        }
+    }
+
+    private void await(Transfers.Transfer fetch) throws InterruptedIOException {
+        try {
+            fetch.run();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             var interrupted = new InterruptedIOException("interrupted during a read of " + name());
             interrupted.initCause(e);
             throw interrupted;
-        }
-    }
-
-    private void download() throws IOException, InterruptedException {
-        lock.lockInterruptibly();
-        try {
-            if (copy == null && !isReleased) {
-                fetcher.run(
-                        file.sizeBytes(),
-                        () ->
-                                copy =
-                                        fetcher.cache()
-                                                .open(file.object(), file.sizeBytes(), traffic));
-                local = RangeReader.open(Objects.requireNonNull(copy).path());
-                fetcher.forgetRanges(file);
-            }
-        } catch (TerraneException.Unavailable e) {
-            if (!FileCache.isLackOfRoom(e)) {
-                throw e;
-            }
-            hasNoRoom = true;
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -155,14 +154,5 @@ final class RemoteFile implements RangeReader {
     /// To be called when the query has ended.
     void release() {
         RangeReader.Served.remove(path);
-        lock.lock();
-        try (var _ = copy;
-                var _ = local) {
-            isReleased = true;
-        } catch (IOException e) {
-            throw new UncheckedIOException("a data file cannot be closed", e);
-        } finally {
-            lock.unlock();
-        }
     }
 }

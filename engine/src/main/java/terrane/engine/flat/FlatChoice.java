@@ -8,7 +8,6 @@ import terrane.engine.index.FileIndex;
 import terrane.engine.index.FileIndexWriter;
 import terrane.engine.index.SeriesFilter;
 import terrane.engine.memtable.MemtableSnapshot;
-import terrane.engine.parquet.RangeReader;
 import terrane.engine.series.FileCaches;
 import terrane.engine.series.SeriesRequest;
 import terrane.engine.series.SeriesSelector;
@@ -48,7 +47,6 @@ public final class FlatChoice {
     private long seriesMax;
     private SeriesSlice.@Nullable LocalFile largestFile;
     private @Nullable MemtableSnapshot largestMemtable;
-    private boolean hasRemoteFiles;
 
     public FlatChoice(SeriesRequest request, SeriesSlice slice, FileCaches files)
             throws IOException {
@@ -58,7 +56,6 @@ public final class FlatChoice {
             return;
         }
         for (var each : slice.files()) {
-            hasRemoteFiles |= RangeReader.Served.has(each.path());
             if (add(each.file().rowCount(), seriesCount(each))) {
                 largestFile = each;
             }
@@ -120,8 +117,7 @@ public final class FlatChoice {
         if (filter.isEmpty()) {
             return true;
         }
-        // Of a remote file, only the index and the pages that it leads to have been fetched.
-        return !hasRemoteFiles && rowCount < seriesCount * FOUND_ROWS && !isSelective(filter);
+        return rowCount < seriesCount * FOUND_ROWS && !isSelective(filter);
     }
 
     private boolean isSelective(SeriesFilter filter) throws IOException {

@@ -39,6 +39,15 @@ public record OwnRows(Object source, SeriesRequest request, ScanCache cache) {
                 : Optional.of(new OwnRows(source, request, cache));
     }
 
+    /// The tags that decide whether a row is in the shares of a request.
+    public static List<Integer> tagIds(SeriesRequest request) {
+        var shares = request.shares();
+        return request.schema().tags().stream()
+                .filter(tag -> shares.stream().anyMatch(share -> ShareFilter.reads(share, tag)))
+                .map(Column::id)
+                .toList();
+    }
+
     /// A bit for each row of a part, from its first on. Not to be changed.
     long[] in(FlatPart part) throws IOException {
         var key =
@@ -57,12 +66,7 @@ public record OwnRows(Object source, SeriesRequest request, ScanCache cache) {
     private long[] find(FlatPart part) throws IOException {
         var schema = request.schema();
         var shares = request.shares();
-        var ids =
-                schema.tags().stream()
-                        .filter(tag ->
-                                shares.stream().anyMatch(share -> ShareFilter.reads(share, tag)))
-                        .map(Column::id)
-                        .toList();
+        var ids = tagIds(request);
         var keys = FlatRequest.ofTags(schema, ids);
         var all =
                 new FlatPart(

@@ -103,6 +103,12 @@ public final class FileIndex {
         return new FileSearch(this, filter, blocks).run();
     }
 
+    /// As [#find], without tags, and so perhaps with some more series. It prefetches all that the
+    /// other will read.
+    public Found rows(SeriesFilter filter, IndexBlocks.Source blocks) {
+        return new FileSearch(this, filter, blocks).rows();
+    }
+
     /// All series. Their values are sorted, and stay in the blocks: one thread may read them, best
     /// in their order.
     public Found all(TableSchema schema, IndexBlocks.Source blocks) {

@@ -121,6 +121,11 @@ final class FileSearch {
             }
         }
         var labels = index.labels == null || atMost == 0 ? null : search(index.labels, atMost);
+        if (blocks.isRemote()) {
+            var needed =
+                    pages.stream().filter(each -> labels == null || mayHave(each, labels.codes()));
+            blocks.prefetch(IndexBlocks.places(index.positions, needed).toArray());
+        }
         for (int number = pages.nextSetBit(0); number >= 0; number = pages.nextSetBit(number + 1)) {
             if (labels == null || (!labels.isComplete() && mayHave(number, labels.codes()))) {
                 read(number, labels);
@@ -163,12 +168,32 @@ final class FileSearch {
                 .toList();
     }
 
-    FileIndex.Found run() {
+    /// Finds the series whose values must be read.
+    private @Nullable LabelSearch findNeeded() {
         var labels = findSeries();
         var examples = labels == null ? null : labels.examples();
         if (examples != null) {
             keep(series -> examples.get(found[labelsTag][series] - 1));
         }
+        if (blocks.isRemote()) {
+            blocks.prefetch(IntStream.range(0, values.length).flatMap(this::valuePlaces).toArray());
+        }
+        return labels;
+    }
+
+    private IntStream valuePlaces(int tag) {
+        return index.values[tag].places(
+                Arrays.stream(found[tag], 0, count).filter(code -> code > 0).map(code -> code - 1));
+    }
+
+    /// See [FileIndex#rows].
+    FileIndex.Found rows() {
+        var _ = findNeeded();
+        return with(List.of());
+    }
+
+    FileIndex.Found run() {
+        var labels = findNeeded();
         var result = result();
         return labels != null && labels.needsTexts() ? tested(result, labels) : result;
     }
@@ -332,6 +357,10 @@ final class FileSearch {
                                     : Long.MAX_VALUE);
             tags.add(new FileIndex.Tag(index.columnIds[tag], used, codes));
         }
+        return with(tags);
+    }
+
+    private FileIndex.Found with(List<FileIndex.Tag> tags) {
         return new FileIndex.Found(
                 Arrays.copyOf(found[values.length], count),
                 Arrays.copyOf(found[values.length + 1], count),

@@ -11,6 +11,7 @@ import terrane.core.bytes.ByteWriter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.zip.CRC32;
 
 /// The unit in which an index is written and read: a CRC-32, and a frame of Zstandard.
@@ -27,6 +28,16 @@ public final class IndexBlocks implements AutoCloseable {
         /// @return as [#unpack]; not to be changed
         /// @throws java.io.UncheckedIOException if the file cannot be read
         byte[] block(int position, int length);
+
+        /// Whether blocks may have to come from shared storage.
+        default boolean isRemote() {
+            return false;
+        }
+
+        /// Says which blocks will be read, so that they can come together.
+        ///
+        /// @param places of each its position, and that behind it
+        default void prefetch(int[] places) {}
     }
 
     IndexBlocks() {}
@@ -40,6 +51,13 @@ public final class IndexBlocks implements AutoCloseable {
 
     List<byte[]> written() {
         return written;
+    }
+
+    /// For [Source#prefetch].
+    ///
+    /// @param positions of each page, and of the end
+    static IntStream places(int[] positions, IntStream pages) {
+        return pages.flatMap(page -> IntStream.of(positions[page], positions[page + 1]));
     }
 
     private static int checksum(byte[] bytes, int from) {

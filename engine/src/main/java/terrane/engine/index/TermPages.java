@@ -7,6 +7,7 @@ import terrane.core.tags.ValueList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /// Sorted keys in the index of a file: where their pages are, and the first key of each. Immutable.
 final class TermPages {
@@ -125,6 +126,18 @@ final class TermPages {
         return new Cursor(blocks);
     }
 
+    /// Where the keys with some codes are, for [IndexBlocks.Source#prefetch].
+    IntStream places(IntStream codes) {
+        var pages = new BitSet();
+        codes.forEach(code -> pages.set(pageOf(code)));
+        return IndexBlocks.places(positions, pages.stream());
+    }
+
+    private int pageOf(int code) {
+        int found = Arrays.binarySearch(firstCodes, code);
+        return found >= 0 ? found : -found - 2;
+    }
+
     /// The page that has a key if any has.
     private int pageOf(byte[] key) {
         int found = Arrays.binarySearch(firstKeys, key, Arrays::compareUnsigned);
@@ -219,8 +232,7 @@ final class TermPages {
         /// The key with a code. Fast if the codes ascend.
         byte[] key(int wanted) {
             if (page < 0 || wanted < code || wanted >= firstCodes[page + 1]) {
-                int found = Arrays.binarySearch(firstCodes, wanted);
-                begin(found >= 0 ? found : -found - 2);
+                begin(pageOf(wanted));
             }
             while (code < wanted) {
                 step();
@@ -228,8 +240,19 @@ final class TermPages {
             return key();
         }
 
+        private void prefetch(boolean arePrefixes, byte[]... keys) {
+            if (blocks.isRemote() && firstKeys.length > 0) {
+                var pages = new BitSet();
+                for (byte[] each : keys) {
+                    pages.set(pageOf(each), (arePrefixes ? lastPage(each) : pageOf(each)) + 1);
+                }
+                blocks.prefetch(IndexBlocks.places(positions, pages.stream()).toArray());
+            }
+        }
+
         @Override
         public void find(byte[][] keys, Consumer<Term> visitor) {
+            prefetch(false, keys);
             for (int i = 0; i < keys.length && firstKeys.length > 0; i++) {
                 // A key that the search before has passed is not there.
                 if (i == 0 || compareTo(keys[i]) < 0) {
@@ -242,10 +265,17 @@ final class TermPages {
         }
 
         @Override
+        public void scan(byte[][] prefixes, Consumer<Term> visitor) {
+            prefetch(true, prefixes);
+            Terms.super.scan(prefixes, visitor);
+        }
+
+        @Override
         public void scan(byte[] prefix, Consumer<Term> visitor) {
             if (firstKeys.length == 0) {
                 return;
             }
+            prefetch(true, prefix);
             seek(prefix);
             int lastPage = lastPage(prefix);
             while (true) {

@@ -10,7 +10,6 @@ import terrane.core.scan.ScanRequest;
 import terrane.core.scan.Windows;
 import terrane.engine.flat.FlatRequest;
 import terrane.engine.page.ScanCache;
-import terrane.engine.parquet.RangeReader;
 import terrane.engine.series.FileCaches;
 import terrane.engine.series.SeriesRequest;
 import terrane.engine.series.SeriesSlice;
@@ -124,10 +123,6 @@ public final class LastRowSearch {
     /// A new table takes longer than most ordinary scans. So one for some series, or for the past,
     /// waits until its query comes again, or until such a scan has given up.
     public boolean isWorthwhile() throws IOException {
-        // Each page of a remote file that the query has not planned would be a request.
-        if (query.slice().files().stream().anyMatch(each -> RangeReader.Served.has(each.path()))) {
-            return false;
-        }
         long to = query.slice().times().to();
         if (request.windows().isPresent()
                 || (cache.find(key) instanceof Shared known && known.table.endsBy(to))) {

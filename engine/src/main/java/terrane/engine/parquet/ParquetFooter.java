@@ -118,6 +118,24 @@ public final class ParquetFooter {
         return extents;
     }
 
+    /// Where all columns have the rows of the page that begins at a position; nowhere if none does.
+    public List<Extent> beside(long position) {
+        for (int column = 0; column < columns.length; column++) {
+            for (int group = 0; group < groupCount(); group++) {
+                var chunk = chunk(column, group);
+                int page = Arrays.binarySearch(chunk.pagePositions, 0, chunk.pageCount, position);
+                if (page >= 0) {
+                    int from = groupStart(group) + chunk.pageRows[page];
+                    int to = pageEnd(columns[column].fieldId(), from);
+                    return Stream.of(columns)
+                            .flatMap(each -> extents(each.fieldId(), from, to).stream())
+                            .toList();
+                }
+            }
+        }
+        return List.of();
+    }
+
     /// Empty if the column had no index when the file was written.
     public Optional<WordFilters> words(int fieldId) {
         return Optional.ofNullable(filters.get(fieldId));

@@ -4,6 +4,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 
 /// Reads ranges of bytes of one data file, from any thread.
@@ -17,6 +18,9 @@ public interface RangeReader extends Closeable {
     ///
     /// @throws java.io.EOFException if the file is shorter
     void read(long position, byte[] target, int length) throws IOException;
+
+    /// Says that these bytes will be read, so that they can come from shared storage together.
+    default void prefetch(List<ParquetFooter.Extent> extents) throws IOException {}
 
     /// Reads a local file, or one that is [Served]. An interrupted thread does not close it for
     /// others, as it would a [java.nio.channels.FileChannel].

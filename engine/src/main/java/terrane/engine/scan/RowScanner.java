@@ -195,7 +195,7 @@ public final class RowScanner implements AutoCloseable {
     ///
     /// @throws TerraneException.Rejected if it names columns that are not there, or compares one
     ///   with a constant of another kind
-    static List<Column> columns(ScanRequest rows, TableSchema schema) {
+    public static List<Column> columns(ScanRequest rows, TableSchema schema) {
         for (var predicate : rows.predicates()) {
             var type = ParquetColumns.known(schema, predicate.columnId()).type();
             if (!(predicate instanceof Predicate.InShare)) {

@@ -17,12 +17,14 @@ import terrane.engine.memtable.SeriesSet;
 import terrane.engine.memtable.SeriesTable;
 import terrane.engine.page.ScanCache;
 import terrane.engine.parquet.PageLayout;
+import terrane.engine.parquet.ParquetFooter;
 import terrane.engine.parquet.RangeReader;
 import terrane.engine.parquet.SeriesIndex;
 import terrane.engine.series.DataFileIndexCache.DataFileIndex;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -174,6 +176,14 @@ public final class SeriesSelector {
         return !filter.isEmpty() && searched(name, path).isPresent();
     }
 
+    /// See [FileIndex#rows]. Only if it [searches the index][#searchesIndex].
+    public SeriesIndex rows(String name, Path path) throws IOException {
+        var head = files.head(name, path);
+        var found =
+                read(name, path, head, blocks -> head.index().orElseThrow().rows(filter, blocks));
+        return SeriesIndex.of(found.firstRows(), found.ends());
+    }
+
     private Optional<FileCaches.FileHead> searched(String name, Path path) throws IOException {
         // Files of an ordinary table share the series that are in memory, and so their selection.
         boolean isLoaded =
@@ -210,6 +220,9 @@ public final class SeriesSelector {
         try (var blocks = new CachedBlocks(name, path, start)) {
             return search.apply(blocks);
         } catch (UncheckedIOException e) {
+            if (e.getCause() instanceof InterruptedIOException interrupt) {
+                throw interrupt;
+            }
             throw new IOException("cannot read the index of series file=" + path, e);
         }
     }
@@ -356,6 +369,31 @@ public final class SeriesSelector {
         }
 
         @Override
+        public boolean isRemote() {
+            return RangeReader.Served.has(path);
+        }
+
+        @Override
+        public void prefetch(int[] places) {
+            var extents = new ArrayList<ParquetFooter.Extent>();
+            for (int i = 0; i < places.length; i += 2) {
+                extents.add(new ParquetFooter.Extent(start + places[i], start + places[i + 1]));
+            }
+            try {
+                file().prefetch(extents);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        private RangeReader file() throws IOException {
+            if (file == null) {
+                file = RangeReader.open(path);
+            }
+            return file;
+        }
+
+        @Override
         public byte[] block(int position, int length) {
             var key = new ScanCache.Key(name, "index", position);
             if (files.pages().find(key) instanceof Block known) {
@@ -363,9 +401,7 @@ public final class SeriesSelector {
             }
             byte[] packed = new byte[length];
             try {
-                var open = file == null ? RangeReader.open(path) : file;
-                file = open;
-                open.read(start + position, packed, length);
+                file().read(start + position, packed, length);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

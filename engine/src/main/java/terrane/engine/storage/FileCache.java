@@ -19,6 +19,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.Condition;
@@ -35,6 +36,9 @@ public final class FileCache implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(FileCache.class.getName());
     private static final Pattern CACHED_FILE = Pattern.compile("cached-[0-9]+\\.parquet(\\.part)?");
     private static final String LOCK_FILE = ".lock";
+
+    /// Behind the name of an object, makes the key of its [PartialCopy].
+    private static final String PARTS = "#parts";
 
     private final ObjectStore store;
     private final Path folder;
@@ -186,6 +190,104 @@ public final class FileCache implements AutoCloseable {
         lock.lock();
         try {
             return entries.containsKey(objectName);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// What is here of a file, be it all or some blocks.
+    public Optional<PartialCopy> parts(StoredFile file) {
+        lock.lock();
+        try {
+            var whole = entries.get(file.object());
+            return whole != null && whole.isReady && Files.exists(whole.path)
+                    ? Optional.of(new PartialCopy(whole.path, whole.sizeBytes, true))
+                    : partsEntry(file).map(entry -> entry.parts);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private Optional<Entry> partsEntry(StoredFile file) {
+        var entry = entries.get(file.object() + PARTS);
+        if (entry != null && !Files.exists(entry.path)) {
+            remove(file.object() + PARTS, entry);
+            return Optional.empty();
+        }
+        return Optional.ofNullable(entry);
+    }
+
+    /// Keeps some blocks of a file, until they are evicted or the cache is closed. No two callers
+    /// may add a block at the same time.
+    ///
+    /// @return false if there is no room, or the disk fails
+    public boolean addPart(StoredFile file, long position, byte[] blocks) {
+        try {
+            reservePart(file, position, blocks.length).write(position, blocks);
+            return true;
+        } catch (IOException | TerraneException.Unavailable e) {
+            LOG.log(System.Logger.Level.DEBUG, "part of a file is not cached: {0}", e.toString());
+            return false;
+        }
+    }
+
+    private PartialCopy reservePart(StoredFile file, long position, int length) throws IOException {
+        String key = file.object() + PARTS;
+        lock.lock();
+        try {
+            if (!folderLock.isOpen()) {
+                throw new IOException("the cache is closed");
+            }
+            var _ = entries.get(key); // makes it the last to be evicted
+            checkRoom(key, length);
+            var entry = partsEntry(file).orElse(null);
+            if (entry == null) {
+                entry = newEntry(0);
+                entry.pins = 0;
+                entry.parts =
+                        new PartialCopy(Files.createFile(entry.path), file.sizeBytes(), false);
+                add(key, entry);
+            }
+            var parts = Objects.requireNonNull(entry.parts);
+            // A write that failed has been counted too.
+            long added =
+                    Math.min(
+                            parts.missingBytes(position, length),
+                            file.sizeBytes() - entry.sizeBytes);
+            entry.sizeBytes += added;
+            usedBytes += added;
+            return parts;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// As [#openIfReady]. If all blocks of the file have been [added][#addPart], they become its
+    /// copy.
+    public Optional<Handle> openIfComplete(StoredFile file) throws InterruptedException {
+        lock.lockInterruptibly();
+        try {
+            var entry = entries.containsKey(file.object()) ? null : partsEntry(file).orElse(null);
+            if (entry != null && Objects.requireNonNull(entry.parts).isComplete()) {
+                entries.remove(file.object() + PARTS);
+                entries.put(file.object(), entry);
+                entry.isReady = true;
+                entry.isRead = true;
+                entry.pins++;
+                misses++;
+                return Optional.of(new Handle(entry));
+            }
+            return openIfReady(file.object(), true);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// How much it could take in, if it evicted all that is not open.
+    public long roomBytes() {
+        lock.lock();
+        try {
+            return Math.min(bytesMax, usedBytes + freeBytes() - freeMin) - pinnedBytes();
         } finally {
             lock.unlock();
         }
@@ -445,7 +547,7 @@ public final class FileCache implements AutoCloseable {
         return Optional.of(new Handle(entry));
     }
 
-    private Entry reserve(String objectName, long sizeBytes) {
+    private void checkRoom(String objectName, long sizeBytes) {
         if (!makeRoom(sizeBytes, sizeBytes)) {
             throw TerraneException.unavailable(
                     ErrorCode.OVERLOADED,
@@ -457,6 +559,10 @@ public final class FileCache implements AutoCloseable {
                     bytesMax);
         }
         checkFreeBytes(sizeBytes);
+    }
+
+    private Entry reserve(String objectName, long sizeBytes) {
+        checkRoom(objectName, sizeBytes);
         var entry = newEntry(sizeBytes);
         add(objectName, entry);
         return entry;
@@ -544,6 +650,10 @@ public final class FileCache implements AutoCloseable {
         try {
             if (isComplete) {
                 entry.isReady = true;
+                var parts = entries.get(objectName + PARTS);
+                if (parts != null) {
+                    remove(objectName + PARTS, parts);
+                }
             } else {
                 remove(objectName, entry);
             }
@@ -662,7 +772,11 @@ public final class FileCache implements AutoCloseable {
     private static final class Entry {
         final Path path;
         final long number;
-        final long sizeBytes;
+
+        /// Changes only if it has `parts`.
+        long sizeBytes;
+
+        @Nullable PartialCopy parts;
 
         /// How many handles are open. The first one belongs to the caller that downloads the file.
         int pins = 1;

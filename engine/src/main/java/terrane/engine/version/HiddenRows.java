@@ -8,7 +8,6 @@ import terrane.engine.index.SeriesFilter;
 import terrane.engine.memtable.MemtableSnapshot;
 import terrane.engine.memtable.SeriesTable;
 import terrane.engine.merge.RowRanges;
-import terrane.engine.parquet.RangeReader;
 import terrane.engine.series.DataFileIndexCache.DataFileIndex;
 import terrane.engine.series.FileCaches;
 import terrane.engine.series.MemtableRows;
@@ -133,9 +132,6 @@ public final class HiddenRows {
         var sources = new ArrayList<VersionSource>();
         var held = new HashSet<SeriesTable.View>();
         for (var local : slice.filesByAge()) {
-            if (RangeReader.Served.has(local.path())) {
-                return Optional.empty(); // each page that the query has not planned is a request
-            }
             var index = wanted.selector().index(local.file().name(), local.path());
             if (!canHold(index.series(), held)) {
                 return Optional.empty();

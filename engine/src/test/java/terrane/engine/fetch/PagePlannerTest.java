@@ -257,7 +257,7 @@ class PagePlannerTest {
 
         double percent =
                 fetchedPercent(
-                        List.of(WantedRows.of(piece), WantedRows.of(other)),
+                        List.of(WantedRows.of(piece, SCHEMA), WantedRows.of(other, SCHEMA)),
                         Access.JAVA,
                         region -> {
                             var parts = new ArrayDeque<>(engine.compute(piece, region));

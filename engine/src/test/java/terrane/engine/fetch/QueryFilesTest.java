@@ -26,6 +26,7 @@ import terrane.engine.series.FileCaches;
 import terrane.engine.storage.FileCache;
 import terrane.engine.storage.MemoryObjectStore;
 import terrane.engine.storage.ObjectStore;
+import terrane.engine.storage.PartialCopy;
 import terrane.engine.storage.StoreTraffic;
 import terrane.engine.storage.StoredFile;
 import terrane.engine.storage.Transfers;
@@ -33,6 +34,7 @@ import terrane.engine.storage.Transfers;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -42,6 +44,7 @@ import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.CyclicBarrier;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -91,7 +94,7 @@ class QueryFilesTest {
                                     }
                                 });
         cache = new FileCache(store, folder, 3L * LARGE_BYTES, 0);
-        fetcher = new FileFetcher(cache, new FileCaches(), 1 << 20, 32 << 20);
+        fetcher = new FileFetcher(cache, new FileCaches(), 1 << 20, 4 << 20);
     }
 
     @AfterEach
@@ -139,7 +142,8 @@ class QueryFilesTest {
 
     /// Reads a file by ranges, as a scan does that has no plan.
     private void read(StoredFile file, Reading reading) throws IOException, InterruptedException {
-        var remote = new RemoteFile(fetcher, file, false, traffic);
+        var remote =
+                new RemoteFile(fetcher, file, new ReadAhead.OfQuery(2L * LARGE_BYTES), traffic);
         try {
             remote.fetchTail();
             reading.read(remote);
@@ -242,8 +246,11 @@ class QueryFilesTest {
                                 file, random.nextInt(LARGE_BYTES - 50_000), random.nextInt(50_000));
                     }
                 });
-        assertThat(traffic.requests()).isEqualTo(50);
-        assertThat(cache.has(PREFIX + 0)).isTrue();
+        assertThat(traffic.requests()).isLessThan(10);
+        try (var copy = cache.openIfComplete(files.getFirst()).orElseThrow()) {
+            assertThat(copy.path()).hasBinaryContent(objects.read(PREFIX + 0).orElseThrow());
+        }
+        assertThat(cache.usage().usedBytes()).isEqualTo(LARGE_BYTES);
         assertThat(cache.usage().pinnedBytes()).isZero();
     }
 
@@ -257,48 +264,120 @@ class QueryFilesTest {
                         checkRange(file, at, 50_000);
                     }
                 });
-        assertThat(traffic.requests()).isLessThan(70);
-        assertThat(cache.usage().files()).isZero();
+        assertThat(traffic.requests()).isLessThan(25);
+        assertThat(cache.usage().usedBytes()).isLessThanOrEqualTo(cache.bytesMax());
     }
 
     @Test
-    void expectedBlocksComeWithTheFirstAndCloseOnesShareARequest() throws Exception {
+    void closeBlocksShareARequest() throws Exception {
         var blocks = new BitSet();
         IntStream.of(10, 11, 14, 100).forEach(blocks::set);
 
-        read(
-                put(1, LARGE_BYTES).getFirst(),
-                file -> {
-                    file.expect(blocks);
-                    checkRange(file, 100 * BlockCache.BLOCK_BYTES, 10);
-                    assertThat(traffic.requests()).isEqualTo(3);
-                    checkRange(file, 10 * BlockCache.BLOCK_BYTES, 5 * BlockCache.BLOCK_BYTES);
-                });
+        fetcher.blocks().load(put(1, LARGE_BYTES).getFirst(), blocks, 4, traffic);
 
-        assertThat(traffic.requests()).isEqualTo(3);
+        assertThat(traffic.requests()).isEqualTo(2);
+        assertThat(traffic.bytes()).isEqualTo(6L * PartialCopy.BLOCK_BYTES);
+    }
+
+    /// The store replies only when all requests are there.
+    @Test
+    void largeFileComesInRangesAtOnceAndNoneTwice() throws Exception {
+        var files = put(1, 2 * LARGE_BYTES);
+        read(files.getFirst(), file -> checkRange(file, 0, 100));
+        var round = new CyclicBarrier(4);
+        duringRequest = () -> round.await(30, TimeUnit.SECONDS);
+        Transfers.Transfer download =
+                () ->
+                        fetcher.complete(files.getFirst(), 4, traffic)
+                                .ifPresent(FileCache.Handle::close);
+
+        Transfers.runAll(List.of(download, download));
+
+        assertThat(traffic.bytes()).isEqualTo(2L * LARGE_BYTES);
+        try (var copy = cache.openIfReady(PREFIX + 0, true).orElseThrow()) {
+            assertThat(copy.path()).hasBinaryContent(objects.read(PREFIX + 0).orElseThrow());
+        }
     }
 
     @Test
-    void fileThatQueriesReadAgainAndAgainIsDownloadedBesideThem() throws Exception {
-        var file = put(1, LARGE_BYTES).getFirst();
-        var started = new CountDownLatch(1);
+    void blocksAreNeverReadFromHoles() throws Exception {
+        var random = new Random(1);
+        read(
+                put(1, LARGE_BYTES).getFirst(),
+                file -> {
+                    for (int i = 0; i < 200; i++) {
+                        checkRange(
+                                file, random.nextInt(LARGE_BYTES - 50_000), random.nextInt(50_000));
+                        if (i % 7 == 0) {
+                            cache.evictUnused();
+                        } else if (i % 5 == 0) {
+                            deleteCopies();
+                        }
+                    }
+                });
+        cache.evictUnused();
+
+        assertThat(cache.usage().usedBytes()).isZero();
+    }
+
+    private void deleteCopies() throws IOException {
+        try (var copies = Files.newDirectoryStream(folder, "cached-*")) {
+            for (var copy : copies) {
+                Files.delete(copy);
+            }
+        }
+    }
+
+    @Test
+    void blocksStayInMemoryWhileOpenFilesFillTheCache() throws Exception {
+        var files = put(4, LARGE_BYTES);
+        try (var _ = cache.open(PREFIX + 1, LARGE_BYTES);
+                var _ = cache.open(PREFIX + 2, LARGE_BYTES);
+                var _ = cache.open(PREFIX + 3, LARGE_BYTES)) {
+            for (int i = 0; i < 2; i++) {
+                read(files.getFirst(), file -> checkRange(file, 1_000_000, 40_000));
+            }
+
+            assertThat(traffic.requests()).isEqualTo(2);
+            assertThat(cache.usage().files()).isEqualTo(3);
+        }
+    }
+
+    @Test
+    void partsAreNotTakenForAFileAfterARestart() throws Exception {
+        read(put(1, LARGE_BYTES).getFirst(), file -> checkRange(file, 0, 10));
+        assertThat(cache.usage().files()).isOne();
+
+        stop();
+        start();
+
+        assertThat(cache.usage().files()).isZero();
+        assertThat(folder).isDirectoryNotContaining("glob:**/cached-*");
+    }
+
+    @Test
+    void filesThatQueriesReadAgainAndAgainAreDownloadedOneAfterTheOther() throws Exception {
+        var files = put(5, 1_000);
+        var started = new LinkedBlockingQueue<StoredFile>();
         var mayEnd = new CountDownLatch(1);
-        duringRequest =
-                () -> {
-                    started.countDown();
-                    return mayEnd.await(30, TimeUnit.SECONDS);
-                };
+        var later =
+                new LaterDownloads(file -> {
+                    started.add(file);
+                    mayEnd.await();
+                });
 
         for (int i = 0; i < 8; i++) {
-            assertThat(cache.has(file.object())).isFalse();
-            fetcher.countParts(file, 1);
+            assertThat(started).isEmpty();
+            files.forEach(file -> later.count(file, 0));
         }
-
-        assertThat(started.await(30, TimeUnit.SECONDS)).isTrue();
         mayEnd.countDown();
-        cache.open(file.object(), file.sizeBytes(), traffic).close();
-        assertThat(traffic.requests()).isZero();
-        fetcher.stopDownloads();
+
+        var downloaded = new ArrayList<StoredFile>();
+        while (downloaded.size() < files.size()) {
+            downloaded.add(Objects.requireNonNull(started.poll(30, TimeUnit.SECONDS)));
+        }
+        later.stop();
+        assertThat(downloaded).containsExactlyInAnyOrderElementsOf(files);
     }
 
     private void checkRange(RangeReader file, int position, int length) throws IOException {

@@ -1,0 +1,192 @@
+package terrane.engine.fetch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import static terrane.engine.fetch.ColdTable.ALL;
+import static terrane.engine.fetch.ColdTable.DEVICE;
+import static terrane.engine.fetch.ColdTable.ID;
+import static terrane.engine.fetch.ColdTable.LINE;
+import static terrane.engine.fetch.ColdTable.MODEL;
+import static terrane.engine.fetch.ColdTable.NOISE;
+import static terrane.engine.fetch.ColdTable.TIME;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import terrane.core.partition.PartitionExpr.Operator;
+import terrane.core.scan.PieceRequest;
+import terrane.core.scan.Predicate;
+import terrane.core.scan.RowRequest;
+import terrane.core.scan.RowRequest.Selection;
+import terrane.core.scan.ScanRequest;
+import terrane.core.scan.TimeRange;
+import terrane.core.table.Literal;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// What scans of each kind fetch with an empty cache.
+class ColdScanTest {
+    private static final long CACHE_BYTES = 1 << 30;
+
+    @TempDir static Path folder;
+
+    private static ColdTable devices;
+    private static ColdTable logs;
+
+    @BeforeAll
+    static void write() throws Exception {
+        devices = new ColdTable(folder).write(300_000, 1, 0);
+        logs = new ColdTable(folder).write(5, 60_000, 0);
+    }
+
+    @AfterAll
+    static void close() {
+        devices.close();
+        logs.close();
+    }
+
+    private static ScanRequest rows(List<Integer> columns, Predicate... conditions) {
+        return new ScanRequest(columns, TimeRange.ALL, List.of(conditions), ScanRequest.NO_LIMIT);
+    }
+
+    private static ScanRequest first(int count) {
+        return new ScanRequest(ALL, TimeRange.ALL, List.of(), count);
+    }
+
+    private static Predicate in(int column, Stream<String> texts) {
+        return new Predicate.In(column, texts.<Literal>map(Literal.Text::new).toList());
+    }
+
+    private static Predicate compare(int column, Operator operator, long value) {
+        return new Predicate.Compare(column, operator, new Literal.Whole(value));
+    }
+
+    private static ColdTable.Cost cost(ColdTable table, ScanRequest rows, Selection selection)
+            throws Exception {
+        var cost = table.cost(new RowRequest(rows, selection), CACHE_BYTES);
+        assertThat(cost.rows()).isPositive();
+        assertThat(cost.repeatedRequests()).isZero();
+        return cost;
+    }
+
+    /// @return the percentage that was fetched, all before the scan began
+    private static double planned(ColdTable table, ScanRequest rows) throws Exception {
+        var cost = cost(table, rows, new Selection.All());
+        assertThat(cost.lateRequests()).isZero();
+        return cost.percent();
+    }
+
+    @Test
+    void flatScanFetchesOnlyTheTagsThatItNames() throws Exception {
+        assertThat(planned(devices, rows(List.of(ID), in(MODEL, Stream.of("m7"))))).isLessThan(5);
+    }
+
+    @Test
+    void firstRowsOfManySeriesNeedOnlyTheFirstPages() throws Exception {
+        assertThat(planned(devices, first(10))).isLessThan(10);
+    }
+
+    @Test
+    void searchOfALargeIndexFetchesTheBlocksOfEachStageTogether() throws Exception {
+        var some = IntStream.range(0, 200).mapToObj(i -> ColdTable.device(100 * i));
+
+        var cost = cost(devices, rows(List.of(DEVICE, ID), in(DEVICE, some)), new Selection.All());
+
+        assertThat(cost.requests()).isLessThan(10);
+        assertThat(cost.percent()).isLessThan(5);
+    }
+
+    @Test
+    void filtersOfWordsSparePages() throws Exception {
+        assertThat(planned(logs, rows(ALL, new Predicate.HasTerm(LINE, List.of("w123456")))))
+                .isLessThan(20);
+    }
+
+    @Test
+    void statisticsSpareRowGroups() throws Exception {
+        assertThat(planned(logs, rows(List.of(NOISE), compare(ID, Operator.GT, 299_000))))
+                .isLessThan(5);
+    }
+
+    @Test
+    void otherColumnsComeOnlyWhereRowsMatch() throws Exception {
+        var cost = cost(logs, rows(ALL, compare(NOISE, Operator.EQ, 0)), new Selection.All());
+
+        assertThat(cost.percent()).isLessThan(25);
+    }
+
+    @Test
+    void otherColumnsComeTogetherIfManyPagesMatch() throws Exception {
+        var cost =
+                cost(
+                        logs,
+                        rows(ALL, compare(NOISE, Operator.GT, Long.MAX_VALUE / 100 * 99)),
+                        new Selection.All());
+
+        assertThat(cost.lateRequests()).isLessThan(16);
+        assertThat(cost.percent()).isLessThan(102);
+    }
+
+    @Test
+    void newestRowsNeedOnlyTheEndsOfSeries() throws Exception {
+        assertThat(cost(logs, first(10), new Selection.ByTime(true)).percent()).isLessThan(25);
+    }
+
+    @Test
+    void lastRowsNeedNoFieldsOfOlderFiles() throws Exception {
+        try (var table = new ColdTable(folder)) {
+            for (int i = 0; i < 4; i++) {
+                table.write(200, 150, 1_000L * i);
+            }
+
+            assertThat(cost(table, rows(ALL), new Selection.Last(List.of(DEVICE))).percent())
+                    .isLessThan(35);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"40000, 2", "8, 10000"})
+    void overlappingFilesGiveTheSameRowsWithAnyCache(int series, int ticks) throws Exception {
+        var random = new Random(series);
+        try (var table =
+                new ColdTable(folder).write(series, ticks, 0).write(series / 4, ticks, ticks / 2)) {
+            int found = 0;
+            for (int i = 0; i < (Boolean.getBoolean("terrane.soak") ? 500 : 15); i++) {
+                var conditions =
+                        List.of(
+                                in(DEVICE, random.ints(2, 0, series).mapToObj(ColdTable::device)),
+                                in(MODEL, Stream.of("m" + random.nextInt(8))),
+                                compare(ID, Operator.LT, random.nextInt(2_000)),
+                                compare(NOISE, Operator.GT, Long.MAX_VALUE / 100 * 99),
+                                new Predicate.HasTerm(LINE, List.of("w" + random.nextInt(40_000))));
+                var rows =
+                        new ScanRequest(
+                                ALL.stream()
+                                        .filter(id -> id == TIME || random.nextBoolean())
+                                        .toList(),
+                                new TimeRange(random.nextInt(ticks), Long.MAX_VALUE),
+                                List.of(conditions.get(i % conditions.size())),
+                                ScanRequest.NO_LIMIT);
+                long cacheBytes = List.of(0L, 5L << 20, CACHE_BYTES).get(i % 3);
+                var cost =
+                        random.nextBoolean()
+                                ? table.cost(new RowRequest(rows, new Selection.All()), cacheBytes)
+                                : table.cost(
+                                        new PieceRequest(
+                                                rows, List.of(), new PieceRequest.Shape.Filtered()),
+                                        cacheBytes);
+                assertThat(cost.percent()).isLessThan(200);
+                found += cost.rows();
+            }
+            assertThat(found).isPositive();
+        }
+    }
+}
