@@ -231,7 +231,10 @@ final class AzureBlobStore implements ObjectStore {
     @Override
     public Optional<byte[]> read(String name, long position, int length)
             throws InterruptedException {
-        return read(name, new BlobRange(position, (long) length), transferTimeout(length));
+        return read(
+                name,
+                new BlobRange(position, (long) length),
+                transferTimeout(RemoteRequests.RANGES_AT_ONCE * length));
     }
 
     private Optional<byte[]> read(String name, @Nullable BlobRange range, Duration limit)

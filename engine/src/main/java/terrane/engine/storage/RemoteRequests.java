@@ -21,6 +21,9 @@ final class RemoteRequests {
     /// for flushes, compactions and manifests.
     static final int REQUESTS_MAX = 96;
 
+    /// So many ranges may share the network, and each then takes as long as all together.
+    static final long RANGES_AT_ONCE = 32;
+
     /// Hundreds of regions repeat a denied request several times a second.
     private static final Duration DENIAL_LOG_INTERVAL = Duration.ofSeconds(30);
 

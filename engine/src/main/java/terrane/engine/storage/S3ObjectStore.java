@@ -289,7 +289,8 @@ public final class S3ObjectStore implements ObjectStore {
                         .bucket(bucket)
                         .key(key(name))
                         .range("bytes=" + position + "-" + (position + length - 1))
-                        .overrideConfiguration(transferTimeout(length))
+                        .overrideConfiguration(
+                                transferTimeout(RemoteRequests.RANGES_AT_ONCE * length))
                         .build();
         return requests.run("read", name, () -> get(request));
     }
