@@ -83,12 +83,6 @@ public final class ReadFiles implements AutoCloseable {
                 schema, () -> List.of(WantedRows.unordered(rows)), QueryFiles.Access.DUCKDB, true);
     }
 
-    /// What fills the cache for later scans like this one.
-    public static QueryFiles.Need ofCache(ScanRequest rows, TableSchema schema) {
-        return new QueryFiles.Need(
-                schema, () -> List.of(WantedRows.of(rows)), QueryFiles.Access.CACHE, true);
-    }
-
     /// @throws terrane.core.TerraneException as [QueryFiles#open]
     public List<SourceFile> open(RegionId region, ScanStep step, QueryFiles.Need need)
             throws InterruptedException {

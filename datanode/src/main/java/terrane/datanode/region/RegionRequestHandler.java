@@ -325,7 +325,7 @@ public final class RegionRequestHandler implements RequestHandler {
         var replica = source.replica();
         var read = limits.narrow(RegionRead.of(source, query), stepBytesMax(), parts);
         try (var open = new ReadFiles(fetcher, parts)) {
-            var region = sources(read, open, false);
+            var region = sources(read, open);
             switch (read.request()) {
                 case RegionRequest.Evaluate evaluate -> {
                     try (var memory = new QueryMemory(promqlMemory)) {
@@ -370,7 +370,7 @@ public final class RegionRequestHandler implements RequestHandler {
         ReplySink nobody = _ -> {};
         var narrowed = limits.narrow(read.get(), stepBytesMax(), nobody);
         try (var open = new ReadFiles(fetcher, nobody)) {
-            var region = sources(narrowed, open, true);
+            var region = sources(narrowed, open);
             switch (narrowed.request()) {
                 case RegionRequest.Evaluate evaluate -> {
                     try (var memory = new QueryMemory(promqlMemory)) {
@@ -394,9 +394,8 @@ public final class RegionRequestHandler implements RequestHandler {
         }
     }
 
-    /// @param isWarming whether the files must come into the cache
     private RegionEngine.RegionSources sources(
-            RegionRead<RegionRequest.DirectQuery> read, ReadFiles open, boolean isWarming)
+            RegionRead<RegionRequest.DirectQuery> read, ReadFiles open)
             throws InterruptedException {
         var view = read.view();
         var rows =
@@ -408,10 +407,7 @@ public final class RegionRequestHandler implements RequestHandler {
                     case RegionRequest.SelectRows select -> select.request().rows();
                     case RegionRequest.SelectText select -> select.request().rows();
                 };
-        var need =
-                isWarming
-                        ? ReadFiles.ofCache(rows, view.schema())
-                        : ReadFiles.ofQuery(read.request(), rows, view.schema());
+        var need = ReadFiles.ofQuery(read.request(), rows, view.schema());
         var files = openAll(read.replica(), rows, view, need, open);
         return new RegionEngine.RegionSources(
                 view.schema(), files, view.memtables(), new LongAdder(), read.replica().region());

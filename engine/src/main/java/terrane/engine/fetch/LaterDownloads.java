@@ -61,21 +61,34 @@ final class LaterDownloads {
     }
 
     private void work() {
-        for (var file = take(); file.isPresent(); file = take()) {
-            try {
-                download.run(file.get());
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            } catch (TerraneException e) {
-                LOG.log(System.Logger.Level.DEBUG, "file was not downloaded: {0}", e.text());
+        try {
+            for (var file = take(); file.isPresent(); file = take()) {
+                attempt(file.get());
             }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            leave();
         }
+    }
+
+    private void attempt(StoredFile file) throws InterruptedException {
+        try {
+            download.run(file);
+        } catch (TerraneException e) {
+            LOG.log(System.Logger.Level.DEBUG, "file was not downloaded: {0}", e.text());
+        }
+    }
+
+    private synchronized void leave() {
+        threads.remove(Thread.currentThread());
     }
 
     /// @return empty if this thread must end
     private synchronized Optional<StoredFile> take() {
-        if (waiting.isEmpty() || Thread.currentThread().isInterrupted()) {
-            threads.remove(Thread.currentThread());
+        if (waiting.isEmpty()) {
+            leave(); // at once, so that the next file gets a new thread
+
             return Optional.empty();
         }
         return Optional.of(waiting.removeFirst());

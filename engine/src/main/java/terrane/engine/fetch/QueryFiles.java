@@ -50,8 +50,6 @@ public final class QueryFiles implements AutoCloseable {
 
     /// Who will read the files.
     public enum Access {
-        /// Later queries, so the files must come into the cache.
-        CACHE,
         /// DuckDB, which gets the rows of a file that is not local from a scan in Java. That is
         /// slow for many rows.
         DUCKDB,
@@ -81,8 +79,8 @@ public final class QueryFiles implements AutoCloseable {
     }
 
     /// Opens files until [#close]. Of large ones that are not in the cache, it fetches only the
-    /// pages or columns that the scan needs, if that saves much. It does so for all if they would
-    /// take much of the cache. When it throws, no fetch runs any more.
+    /// pages or columns that the scan needs, if that saves much or they would take much of the
+    /// cache. What does not fit comes while the scan reads. When it throws, no fetch runs any more.
     ///
     /// @param waiter is not called if all files are in the cache
     /// @return the paths, in the order of the files
@@ -147,9 +145,7 @@ public final class QueryFiles implements AutoCloseable {
                             .flatMap(each -> ScanStep.columns(each.rows(), schema).stream())
                             .collect(Collectors.toSet());
             // The scan refuses columns that the region does not know, and says why.
-            boolean canPlan =
-                    need.access() != Access.CACHE
-                            && wanted.stream().allMatch(each -> each.fits(schema));
+            boolean canPlan = wanted.stream().allMatch(each -> each.fits(schema));
             this.planners =
                     canPlan
                             ? wanted.stream()
@@ -271,9 +267,8 @@ public final class QueryFiles implements AutoCloseable {
                 return Objects.requireNonNull(path.get());
             } catch (TerraneException.Unavailable e) {
                 boolean stepsHelp = need.hasSteps() && file.sizeBytes() <= cache.bytesMax();
-                if (e.code() != ErrorCode.OVERLOADED
-                        || need.access() == Access.CACHE
-                        || stepsHelp) {
+                if (e.code() != ErrorCode.OVERLOADED || stepsHelp) {
+
                     throw e;
                 }
             }

@@ -285,6 +285,8 @@ public final class FileCache implements AutoCloseable {
 
     /// How much it could take in, if it evicted all that is not open.
     public long roomBytes() {
+        var _ = folder.toFile().mkdirs(); // a folder that an operator has deleted has no room
+
         lock.lock();
         try {
             return Math.min(bytesMax, usedBytes + freeBytes() - freeMin) - pinnedBytes();
