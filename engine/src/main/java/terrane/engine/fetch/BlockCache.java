@@ -30,7 +30,7 @@ final class BlockCache {
     private static final int GAP_BLOCKS_MAX = 4;
 
     /// More requests than can run at once also take more round trips, so wider gaps pay.
-    private static final int WIDE_GAP_BLOCKS_MAX = 24;
+    private static final int WIDE_GAP_BLOCKS_MAX = 12;
 
     /// Longer ranges come faster in several requests at once.
     private static final int REQUEST_BLOCKS_MAX = (2 << 20) / BLOCK_BYTES;
@@ -52,17 +52,17 @@ final class BlockCache {
     /// Least recently used first.
     private final LinkedHashMap<Key, byte[]> held = new LinkedHashMap<>(64, 0.75f, true);
 
-    private final Set<Request> fetching = new HashSet<>();
+    private final Set<BlockRange> fetching = new HashSet<>();
 
     private record Key(String object, int number) {}
 
     /// @param end the block behind the last
-    private record Request(StoredFile file, int first, int end) {
+    private record BlockRange(StoredFile file, int first, int end) {
         int blockCount() {
             return end - first;
         }
 
-        boolean overlaps(Request other) {
+        boolean overlaps(BlockRange other) {
             return first < other.end && other.first < end && file.equals(other.file);
         }
     }
@@ -104,7 +104,7 @@ final class BlockCache {
         if (requests.size() > FileFetcher.FETCHES_MAX) {
             requests = requests(file, missing, WIDE_GAP_BLOCKS_MAX);
         }
-        int longest = requests.stream().mapToInt(Request::blockCount).max().orElseThrow();
+        int longest = requests.stream().mapToInt(BlockRange::blockCount).max().orElseThrow();
         // More would only stand in line before those of other queries.
         int atOnce = Math.min(requestsMax, TRAVELLING_BLOCKS_MAX / longest);
         Transfers.runAll(
@@ -114,8 +114,13 @@ final class BlockCache {
                 atOnce);
     }
 
-    private static List<Request> requests(StoredFile file, BitSet numbers, int gapMax) {
-        var requests = new ArrayList<Request>();
+    /// How many [#load] would send at most.
+    int requestCount(StoredFile file, BitSet numbers) {
+        return requests(file, missing(file, numbers), GAP_BLOCKS_MAX).size();
+    }
+
+    private static List<BlockRange> requests(StoredFile file, BitSet numbers, int gapMax) {
+        var requests = new ArrayList<BlockRange>();
         for (int next = numbers.nextSetBit(0); next >= 0; ) {
             int first = next;
             int last = first;
@@ -123,7 +128,7 @@ final class BlockCache {
                 last = next;
                 next = numbers.nextSetBit(next + 1);
             }
-            requests.add(new Request(file, first, last + 1));
+            requests.add(new BlockRange(file, first, last + 1));
         }
         return requests;
     }
@@ -147,7 +152,7 @@ final class BlockCache {
         }
     }
 
-    private void send(Request request, StoreTraffic traffic) throws InterruptedException {
+    private void send(BlockRange request, StoreTraffic traffic) throws InterruptedException {
         int weight = request.blockCount() <= SHORT_BLOCKS_MAX ? 0 : request.blockCount();
         if (weight > 0) {
             travelling.acquire(weight);
@@ -164,7 +169,7 @@ final class BlockCache {
         }
     }
 
-    private void claim(Request request) throws InterruptedException {
+    private void claim(BlockRange request) throws InterruptedException {
         lock.lockInterruptibly();
         try {
             while (fetching.stream().anyMatch(request::overlaps)) {
@@ -176,7 +181,7 @@ final class BlockCache {
         }
     }
 
-    private void release(Request request) {
+    private void release(BlockRange request) {
         lock.lock();
         try {
             fetching.remove(request);
@@ -186,7 +191,8 @@ final class BlockCache {
         }
     }
 
-    private void fetchMissing(Request request, StoreTraffic traffic) throws InterruptedException {
+    private void fetchMissing(BlockRange request, StoreTraffic traffic)
+            throws InterruptedException {
         var file = request.file();
         var all = new BitSet();
         all.set(request.first(), request.end());

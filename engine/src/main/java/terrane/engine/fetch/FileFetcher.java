@@ -10,6 +10,7 @@ import terrane.engine.storage.StoredFile;
 import terrane.engine.storage.Transfers;
 
 import java.io.IOException;
+import java.util.BitSet;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -24,6 +25,9 @@ public final class FileFetcher {
     /// About what the network moves in the time that a request takes anyway.
     private static final long BYTES_OF_REQUEST = 2 << 20;
 
+    /// The same for one that runs beside others, and so takes only processor time.
+    private static final long BYTES_OF_PARALLEL_REQUEST = 512 << 10;
+
     /// Large files share the bandwidth, so only four of them are fetched at a time.
     private static final int WEIGHT_MAX = FETCHES_MAX / 4;
 
@@ -33,9 +37,12 @@ public final class FileFetcher {
     /// One for many may take much memory, so no more of these run at a time than in one scan.
     private static final int LARGE_SEARCH_WEIGHT = SEARCHES_MAX / 4;
 
-    /// If a query lacks as much as so many large files, it also reads ranges of files that are so
-    /// many times smaller.
-    private static final int MANY_FILES = 4;
+    /// If a query lacks as much as so many large files, they take longer than the round trips of
+    /// any plan.
+    private static final int MANY_FILES = 16;
+
+    /// It then reads ranges also of files that have this part of a large one's size.
+    private static final int MEDIUM_SHARE = 4;
 
     private final FileCache cache;
     private final FileCaches learned;
@@ -105,11 +112,25 @@ public final class FileFetcher {
         return blocks;
     }
 
-    /// @param missingBytes of all files that a query lacks
+    boolean isWorthRanges(StoredFile file) {
+        return file.sizeBytes() >= rangedBytesMin;
+    }
+
+    /// As above, for a scan whose ranges the cache keeps.
+    ///
+    /// @param missingBytes of all files that it lacks
     boolean isWorthRanges(StoredFile file, long missingBytes) {
-        boolean areMany = missingBytes >= MANY_FILES * rangedBytesMin;
-        return file.sizeBytes() >= (areMany ? rangedBytesMin / MANY_FILES : rangedBytesMin)
+        return isWorthRanges(file)
+                || (missingBytes >= MANY_FILES * rangedBytesMin
+                        && file.sizeBytes() >= rangedBytesMin / MEDIUM_SHARE)
                 || cache.parts(file).isPresent();
+    }
+
+    /// What some blocks cost, in bytes of a download. Their requests matter only beside a file that
+    /// one request could bring.
+    long costBytes(StoredFile file, BitSet numbers) {
+        long requests = isWorthRanges(file) ? 0 : blocks.requestCount(file, numbers);
+        return Blocks.sizeBytes(numbers) + requests * BYTES_OF_PARALLEL_REQUEST;
     }
 
     /// Waits for a place among the node's fetches, and runs one.
@@ -130,10 +151,14 @@ public final class FileFetcher {
     /// @return empty if the caller must download it as a whole
     Optional<FileCache.Handle> complete(StoredFile file, int requestsMax, StoreTraffic traffic)
             throws InterruptedException {
-        if (!isWorthRanges(file, 0) || cache.has(file.object()) || !blocks.canComplete(file)) {
+        var all = Blocks.between(0, file.sizeBytes());
+        boolean wantsRanges =
+                isWorthRanges(file)
+                        || 2 * blocks.missing(file, all).cardinality() < all.cardinality();
+        if (!wantsRanges || cache.has(file.object()) || !blocks.canComplete(file)) {
             return Optional.empty();
         }
-        blocks.load(file, Blocks.between(0, file.sizeBytes()), requestsMax, traffic);
+        blocks.load(file, all, requestsMax, traffic);
         return cache.openIfComplete(file);
     }
 

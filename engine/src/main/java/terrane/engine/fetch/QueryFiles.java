@@ -41,6 +41,10 @@ public final class QueryFiles implements AutoCloseable {
     /// Of a larger part of the rows, DuckDB reads the columns faster itself.
     private static final int ROWS_SHARE = 8;
 
+    /// Where whole files would not fit, pages of one with this size cost less than a copy of its
+    /// columns for each query.
+    private static final int KEPT_PARTS_BYTES_MIN = 512 << 10;
+
     private final FileFetcher fetcher;
     private final FileCache cache;
     private final StoreTraffic traffic;
@@ -166,10 +170,7 @@ public final class QueryFiles implements AutoCloseable {
 
         Path open(Manifest.DataFile data) throws InterruptedException {
             var file = new StoredFile(objects.object(data), data.sizeBytes());
-            boolean wantsParts =
-                    (isLarge && isJava())
-                            || planners.stream().allMatch(planner -> planner.canSaveBytes(data));
-            if (planners.isEmpty() || !wantsParts || !fetcher.isWorthRanges(file, missingBytes)) {
+            if (planners.isEmpty() || !wantsParts(data, file)) {
                 return copy(file, isLarge);
             }
             try {
@@ -188,6 +189,16 @@ public final class QueryFiles implements AutoCloseable {
             }
         }
 
+        private boolean wantsParts(Manifest.DataFile data, StoredFile file) {
+            if (isLarge && isJava()) {
+                return file.sizeBytes() >= KEPT_PARTS_BYTES_MIN;
+            }
+            return planners.stream().allMatch(planner -> planner.canSaveBytes(data))
+                    && (isJava()
+                            ? fetcher.isWorthRanges(file, missingBytes)
+                            : fetcher.isWorthRanges(file));
+        }
+
         private Path openParts(Manifest.DataFile data, StoredFile file)
                 throws IOException, InterruptedException {
             var completed =
@@ -204,11 +215,13 @@ public final class QueryFiles implements AutoCloseable {
             long planBytes = Blocks.sizeBytes(plan.needed());
             boolean isPart =
                     isJava()
-                            ? (isLarge || planBytes <= file.sizeBytes() * JAVA_PART_MAX)
+                            ? (isLarge
+                                    || fetcher.costBytes(file, plan.needed())
+                                            <= file.sizeBytes() * JAVA_PART_MAX)
                             : (planBytes <= file.sizeBytes() / BYTES_SHARE
                                     && plan.rowCount() <= data.rowCount() / ROWS_SHARE);
             if (!isPart) {
-                return copy(file, footer);
+                return isJava() ? copy(file, false) : copyForDuckDb(file, footer);
             }
             remote.expect(plan, footer);
             boolean fits = remote.canKeep(plan.needed()) && aheadBytes.addAndGet(-planBytes) >= 0;
@@ -223,7 +236,8 @@ public final class QueryFiles implements AutoCloseable {
             }
         }
 
-        private Path copy(StoredFile file, ParquetFooter footer) throws InterruptedException {
+        private Path copyForDuckDb(StoredFile file, ParquetFooter footer)
+                throws InterruptedException {
             long columnBytes =
                     fieldIds.stream()
                             .flatMap(id -> footer.extents(id).stream())

@@ -389,4 +389,16 @@ class QueryFilesTest {
                                 ? new byte[0]
                                 : objects.read(PREFIX + 0, position, length).orElseThrow());
     }
+
+    @Test
+    void mediumFilesAreReadInRangesOnlyIfManyAreMissingAndTheRangesFew() {
+        var medium = new StoredFile(PREFIX + 0, 900 << 10);
+        var scattered = new BitSet();
+        IntStream.of(0, 20, 40).forEach(scattered::set);
+
+        assertThat(fetcher.isWorthRanges(medium, 15 << 20)).isFalse();
+        assertThat(fetcher.isWorthRanges(medium, 16 << 20)).isTrue();
+        assertThat(fetcher.isWorthRanges(new StoredFile(PREFIX + 1, 200 << 10), 1 << 30)).isFalse();
+        assertThat(fetcher.costBytes(medium, scattered)).isGreaterThan(medium.sizeBytes());
+    }
 }
