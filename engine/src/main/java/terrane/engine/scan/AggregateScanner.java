@@ -58,11 +58,12 @@ public final class AggregateScanner implements AutoCloseable {
 
     private final Semaphore places = new Semaphore(QUERIES_MAX, true);
     private final FileCaches files;
-    private final ScanThreads pools;
+    private final ScanPools<ScanThreads> threads;
 
     public AggregateScanner(FileCaches files) {
         this.files = files;
-        this.pools = new ScanThreads(Runtime.getRuntime().availableProcessors());
+        int processors = Runtime.getRuntime().availableProcessors();
+        this.threads = ScanPools.of(prefix -> new ScanThreads(prefix, processors));
     }
 
     /// Blocks until the groups are computed: on a thread of its own, because unpacking pages is
@@ -74,6 +75,7 @@ public final class AggregateScanner implements AutoCloseable {
         if (SmallScan.isSmall(onTags(request, region.schema()), region, files)) {
             return SmallScan.run(() -> compute(request, region, isCancelled, NO_THREADS));
         }
+        var pools = threads.choose(region.files());
         places.acquire();
         try {
             var known = SmallScan.run(() -> known(request, region));
@@ -108,6 +110,7 @@ public final class AggregateScanner implements AutoCloseable {
             ScanRequest request, RegionEngine.RegionSources region, Supplier<SampleSink> sinks)
             throws InterruptedException {
         var _ = RowScanner.columns(request, region.schema());
+        var pools = threads.choose(region.files());
         places.acquire();
         try (var query = new SampleQuery(request, region, sinks.get(), files)) {
             var shares =
@@ -141,23 +144,25 @@ public final class AggregateScanner implements AutoCloseable {
     public RegionEngine.PieceParts piece(
             PieceRequest request, RegionEngine.RegionSources region, BufferAllocator allocator) {
         var scan = new PieceScan(request, region, files, allocator);
+        var pools = threads.choose(region.files());
         var scans = new ArrayList<PieceScan>();
         return () -> {
             if (scans.isEmpty()) {
                 scans.add(scan);
-                findLastRows(scan).flatMap(scan::readOnly).ifPresent(scans::add);
+                findLastRows(scan, pools).flatMap(scan::readOnly).ifPresent(scans::add);
             }
             List<ScanPart> parts = List.of();
             for (var each : scans) {
                 while (parts.isEmpty() && !each.isOver()) {
-                    parts = nextRound(each);
+                    parts = nextRound(each, pools);
                 }
             }
             return parts;
         };
     }
 
-    private Optional<LastRowSearch.Found> findLastRows(PieceScan scan) throws InterruptedException {
+    private Optional<LastRowSearch.Found> findLastRows(PieceScan scan, ScanThreads pools)
+            throws InterruptedException {
         var search = scan.lastRowSearch().orElse(null);
         if (search == null) {
             return Optional.empty();
@@ -174,7 +179,8 @@ public final class AggregateScanner implements AutoCloseable {
     }
 
     /// Holds no place while the reader takes the parts.
-    private List<ScanPart> nextRound(PieceScan scan) throws InterruptedException {
+    private List<ScanPart> nextRound(PieceScan scan, ScanThreads pools)
+            throws InterruptedException {
         places.acquire();
         try {
             Callable<Optional<List<ScanPart>>> begin =
@@ -228,7 +234,9 @@ public final class AggregateScanner implements AutoCloseable {
     /// See [RegionEngine#prepare].
     public void prepare(SourceFile file, TableSchema schema) throws InterruptedException {
         try {
-            pools.submit(() -> files.prepare(file.file().name(), file.path(), schema)).get();
+            threads.local()
+                    .submit(() -> files.prepare(file.file().name(), file.path(), schema))
+                    .get();
         } catch (ExecutionException e) {
             throw failure(e.getCause());
         }
@@ -239,7 +247,9 @@ public final class AggregateScanner implements AutoCloseable {
             throws InterruptedException {
         try {
             var found =
-                    pools.submit(() -> files.index(file.file().name(), file.path(), schema)).get();
+                    threads.choose(List.of(file))
+                            .submit(() -> files.index(file.file().name(), file.path(), schema))
+                            .get();
             long[] rows = new long[found.series().count()];
             Arrays.setAll(
                     rows, series -> found.index().endRow(series) - found.index().firstRow(series));
@@ -256,11 +266,11 @@ public final class AggregateScanner implements AutoCloseable {
             return;
         }
         try {
-            pools.submit(
-                            () -> {
-                                files.preload(file.file().name(), file.path(), schema);
-                                return null;
-                            })
+            threads.local()
+                    .submit(() -> {
+                        files.preload(file.file().name(), file.path(), schema);
+                        return null;
+                    })
                     .get();
         } catch (ExecutionException e) {
             LOG.log(
@@ -456,6 +466,6 @@ public final class AggregateScanner implements AutoCloseable {
 
     @Override
     public void close() {
-        pools.close();
+        threads.forEach(ScanThreads::close);
     }
 }

@@ -63,12 +63,13 @@ public final class RowScanner implements AutoCloseable {
     private final Semaphore places = new Semaphore(SCANS_MAX);
     private final BufferAllocator allocator;
     private final FileCaches files;
-    private final ExecutorService pool;
+    private final ScanPools<ExecutorService> pools;
 
     public RowScanner(BufferAllocator allocator, FileCaches files) {
         this.allocator = allocator;
         this.files = files;
-        this.pool = Threads.nativePool("rows", Runtime.getRuntime().availableProcessors());
+        int processors = Runtime.getRuntime().availableProcessors();
+        this.pools = ScanPools.of(prefix -> Threads.nativePool(prefix + "rows", processors));
     }
 
     public RegionEngine.Rows scan(RowRequest request, RegionEngine.RegionSources region) {
@@ -299,7 +300,7 @@ public final class RowScanner implements AutoCloseable {
                 if (isSmall) {
                     var _ = SmallScan.run(this::step);
                 } else {
-                    await(pool.submit(this::step));
+                    await(pools.choose(region.files()).submit(this::step));
                 }
                 hasParts |= !ready.isEmpty();
             }
@@ -487,6 +488,6 @@ public final class RowScanner implements AutoCloseable {
 
     @Override
     public void close() {
-        pool.shutdownNow();
+        pools.forEach(ExecutorService::shutdownNow);
     }
 }

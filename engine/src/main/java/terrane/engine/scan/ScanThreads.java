@@ -33,9 +33,10 @@ final class ScanThreads implements AutoCloseable {
         T runOn(ExecutorService pool) throws InterruptedException;
     }
 
-    ScanThreads(int processors) {
-        forShort = Threads.nativePool("scan", processors);
-        forLong = Threads.nativePool("aggregate", processors);
+    /// @param prefix of the threads' names
+    ScanThreads(String prefix, int processors) {
+        forShort = Threads.nativePool(prefix + "scan", processors);
+        forLong = Threads.nativePool(prefix + "aggregate", processors);
     }
 
     /// Plans a scan, or carries out one that is known to be short.

@@ -87,7 +87,8 @@ public final class TextScanner implements AutoCloseable {
     private final FileCaches files;
     private final int rowsOfPiece;
     private final int textBytesMax;
-    private final ExecutorService pool = Threads.nativePool("text", PROCESSORS);
+    private final ScanPools<ExecutorService> pools =
+            ScanPools.of(prefix -> Threads.nativePool(prefix + "text", PROCESSORS));
 
     public TextScanner(FileCaches files) {
         this(files, ROWS, TEXT_BYTES_MAX);
@@ -123,6 +124,7 @@ public final class TextScanner implements AutoCloseable {
         private final Function<List<Column>, RowWriter> newText;
         private final SeriesRequest request;
         private final int pieceRows;
+        private final ExecutorService pool;
 
         /// Those that are not divided yet. Belongs to [#dividing] while that runs.
         private final Deque<SeriesSlice> slices;
@@ -157,6 +159,7 @@ public final class TextScanner implements AutoCloseable {
                 List<Column> columns,
                 Function<List<Column>, RowWriter> newText) {
             this.region = region;
+            this.pool = pools.choose(region.files());
             this.columns = columns;
             this.newText = newText;
             this.request = SeriesRequest.of(rows, region.schema());
@@ -431,6 +434,6 @@ public final class TextScanner implements AutoCloseable {
     /// Lets the tasks run that have not begun: their scans wait for them.
     @Override
     public void close() {
-        pool.shutdown();
+        pools.forEach(ExecutorService::shutdown);
     }
 }

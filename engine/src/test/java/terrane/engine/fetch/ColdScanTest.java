@@ -1,6 +1,7 @@
 package terrane.engine.fetch;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import static terrane.engine.fetch.ColdTable.ALL;
 import static terrane.engine.fetch.ColdTable.DEVICE;
@@ -16,7 +17,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
+import terrane.core.ErrorCode;
+import terrane.core.TerraneException;
+import terrane.core.WalOffset;
 import terrane.core.partition.PartitionExpr.Operator;
 import terrane.core.scan.PieceRequest;
 import terrane.core.scan.Predicate;
@@ -25,10 +30,16 @@ import terrane.core.scan.RowRequest.Selection;
 import terrane.core.scan.ScanRequest;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.Literal;
+import terrane.engine.manifest.Manifest;
+import terrane.engine.parquet.RangeReader;
+import terrane.engine.region.SourceFile;
 
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -149,6 +160,78 @@ class ColdScanTest {
 
             assertThat(cost(table, rows(ALL), new Selection.Last(List.of(DEVICE))).percent())
                     .isLessThan(35);
+        }
+    }
+
+    /// A file in a store whose requests wait, and then fail.
+    private record StalledFile(Semaphore waiting, Semaphore failures) implements RangeReader {
+        @Override
+        public String name() {
+            return "stalled";
+        }
+
+        @Override
+        public long sizeBytes() {
+            return 1 << 20;
+        }
+
+        @Override
+        public void read(long position, byte[] target, int length) {
+            waiting.release();
+            failures.acquireUninterruptibly();
+            throw TerraneException.unavailable(ErrorCode.STORAGE_UNAVAILABLE, "the store is away");
+        }
+
+        @Override
+        public void close() {}
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void scansOfLocalFilesGoOnWhileOthersWaitForTheStore(boolean isPiece) throws Exception {
+        var rows = rows(ALL, compare(NOISE, Operator.EQ, 0));
+        var scan =
+                isPiece
+                        ? logs.scan(
+                                new PieceRequest(
+                                        rows, List.of(), new PieceRequest.Shape.Filtered()))
+                        : logs.scan(new RowRequest(rows, new Selection.All()));
+        var store = new StalledFile(new Semaphore(0), new Semaphore(0));
+        var file =
+                new SourceFile(
+                        folder.resolve("stalled"),
+                        new Manifest.DataFile(
+                                "stalled",
+                                1 << 20,
+                                1 << 20,
+                                0,
+                                9,
+                                WalOffset.ZERO,
+                                WalOffset.ZERO,
+                                1,
+                                false));
+        int count = Math.min(32, Runtime.getRuntime().availableProcessors());
+        RangeReader.Served.add(file.path(), store);
+        try (var clients = Executors.newVirtualThreadPerTaskExecutor()) {
+            var cold =
+                    Stream.generate(() -> clients.submit(() -> logs.result(scan, List.of(file))))
+                            .limit(count)
+                            .toList();
+            try {
+                assertThat(store.waiting().tryAcquire(count, 60, TimeUnit.SECONDS)).isTrue();
+
+                var warm = clients.submit(() -> logs.result(scan, logs.localFiles()));
+
+                assertThat(warm.get(60, TimeUnit.SECONDS)).hasSize(1);
+            } finally {
+                store.failures().release(count);
+            }
+            for (var each : cold) {
+                assertThatThrownBy(each::get)
+                        .hasCauseInstanceOf(TerraneException.Unavailable.class);
+            }
+        } finally {
+            RangeReader.Served.remove(file.path());
         }
     }
 

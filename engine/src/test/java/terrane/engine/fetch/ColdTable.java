@@ -100,7 +100,7 @@ final class ColdTable implements AutoCloseable {
     record Cost(
             int rows, double percent, long requests, long lateRequests, long repeatedRequests) {}
 
-    private interface Scan {
+    interface Scan {
         List<ScanPart> run(RegionEngine.RegionSources region) throws InterruptedException;
     }
 
@@ -181,24 +181,32 @@ final class ColdTable implements AutoCloseable {
                 column, ColumnType.STRING, Optional.empty(), dictionary, ofRows);
     }
 
+    Scan scan(RowRequest request) {
+        return region -> {
+            var parts = new ArrayList<ScanPart>();
+            try (var rows = engine.rows(request, region)) {
+                for (var part = rows.next(); part.isPresent(); part = rows.next()) {
+                    parts.add(part.get());
+                }
+            }
+            return parts;
+        };
+    }
+
+    Scan scan(PieceRequest piece) {
+        return region -> engine.compute(piece, region);
+    }
+
+    List<SourceFile> localFiles() {
+        return files;
+    }
+
     Cost cost(RowRequest request, long cacheBytes) throws Exception {
-        return cost(
-                WantedRows.of(request),
-                cacheBytes,
-                region -> {
-                    var parts = new ArrayList<ScanPart>();
-                    try (var rows = engine.rows(request, region)) {
-                        for (var part = rows.next(); part.isPresent(); part = rows.next()) {
-                            parts.add(part.get());
-                        }
-                    }
-                    return parts;
-                });
+        return cost(WantedRows.of(request), cacheBytes, scan(request));
     }
 
     Cost cost(PieceRequest piece, long cacheBytes) throws Exception {
-        return cost(
-                WantedRows.of(piece, SCHEMA), cacheBytes, region -> engine.compute(piece, region));
+        return cost(WantedRows.of(piece, SCHEMA), cacheBytes, scan(piece));
     }
 
     private Cost cost(WantedRows wanted, long cacheBytes, Scan scan) throws Exception {
@@ -237,7 +245,7 @@ final class ColdTable implements AutoCloseable {
                 second.requests());
     }
 
-    private List<String> result(Scan scan, List<SourceFile> sources) throws Exception {
+    List<String> result(Scan scan, List<SourceFile> sources) throws Exception {
         var found = new ArrayList<String>();
         for (var part : scan.run(new RegionEngine.RegionSources(SCHEMA, sources, List.of()))) {
             ScanRows.of(part, allocator).forEach(row -> found.add(row.toString()));

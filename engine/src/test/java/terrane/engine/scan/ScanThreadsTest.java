@@ -23,7 +23,7 @@ class ScanThreadsTest {
                     return "long";
                 });
         try (var clients = Executors.newVirtualThreadPerTaskExecutor();
-                var threads = new ScanThreads(1)) {
+                var threads = new ScanThreads("", 1)) {
             Callable<List<String>> client =
                     () -> threads.run(() -> false, pool -> ScanThreads.runAll(pool, endless));
             var first = clients.submit(client);
