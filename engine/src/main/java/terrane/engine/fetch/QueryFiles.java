@@ -45,6 +45,9 @@ public final class QueryFiles implements AutoCloseable {
     /// columns for each query.
     private static final int KEPT_PARTS_BYTES_MIN = 512 << 10;
 
+    /// One fetch takes at most this part of the cache's room.
+    private static final int FETCH_SHARE = 4;
+
     private final FileFetcher fetcher;
     private final FileCache cache;
     private final StoreTraffic traffic;
@@ -96,10 +99,17 @@ public final class QueryFiles implements AutoCloseable {
         boolean isLarge = sizeBytes > cache.bytesMax() / 2;
         var paths = new Path[files.size()];
         var missing = new ArrayList<Integer>();
+        long openBytes =
+                isLarge && need.access() == Access.JAVA ? openBytesMax(objects, files) : sizeBytes;
         for (int i = 0; i < paths.length; i++) {
-            var cached = cache.openIfReady(objects.object(files.get(i)), !isLarge);
+            var file = files.get(i);
+            var cached =
+                    file.sizeBytes() <= openBytes
+                            ? cache.openIfReady(objects.object(file), !isLarge)
+                            : Optional.<FileCache.Handle>empty();
             if (cached.isPresent()) {
                 paths[i] = keep(cached.get());
+                openBytes -= file.sizeBytes();
             } else {
                 missing.add(i);
             }
@@ -114,6 +124,17 @@ public final class QueryFiles implements AutoCloseable {
             waiter.await(() -> Transfers.runAll(fetches, FileFetcher.FETCHES_MAX));
         }
         return List.of(paths);
+    }
+
+    /// Open files must leave room for the pages of the missing ones. Further copies are read like
+    /// pages, and may be evicted meanwhile.
+    private long openBytesMax(RegionPaths objects, List<Manifest.DataFile> files) {
+        long missingBytes =
+                files.stream()
+                        .filter(file -> !cache.has(objects.object(file)))
+                        .mapToLong(Manifest.DataFile::sizeBytes)
+                        .sum();
+        return Math.max(cache.bytesMax() / 2, cache.bytesMax() - FETCH_SHARE * missingBytes);
     }
 
     /// The fetches of one call of [#open]. Thread-safe.
@@ -137,7 +158,7 @@ public final class QueryFiles implements AutoCloseable {
         Round(RegionPaths objects, Need need, boolean isLarge, List<Manifest.DataFile> missing) {
             long roomBytes = fetcher.blocks().roomBytes();
             this.aheadBytes = new AtomicLong(roomBytes / 2);
-            this.readAhead = new ReadAhead.OfQuery(roomBytes / 4);
+            this.readAhead = new ReadAhead.OfQuery(roomBytes / FETCH_SHARE);
             this.missingBytes = missing.stream().mapToLong(Manifest.DataFile::sizeBytes).sum();
             this.objects = objects;
             this.need = need;

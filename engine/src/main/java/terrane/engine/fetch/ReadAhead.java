@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Decides what to fetch when a scan lacks blocks of a file. At first these are the same rows of
@@ -28,8 +29,8 @@ final class ReadAhead {
     /// After so many files have needed a whole tier, the others get it with their second miss.
     private static final int EXAMPLE_FILES = 2;
 
-    /// A scan reads in so many places of a tier at a time: some columns on some threads.
-    private static final int STREAMS = 8;
+    /// A scan reads in at least so many places of a tier at a time: some columns on some threads.
+    private static final int STREAMS_MIN = 8;
 
     private static final long STREAM_BYTES_MAX = 16 << 20;
 
@@ -86,10 +87,25 @@ final class ReadAhead {
             }
             return Blocks.union(lacking, all);
         }
-        // The tier is too large for the cache, or has been evicted.
-        var ahead = (BitSet) lacking.clone();
-        long count = Math.min(STREAM_BYTES_MAX, query.bytesMax / STREAMS) / PartialCopy.BLOCK_BYTES;
-        all.stream().filter(number -> number >= lacking.length()).limit(count).forEach(ahead::set);
+        return following(Blocks.union(lacking, sameRows(position, all)), all);
+    }
+
+    /// Extends each stretch of some blocks within a tier that is too large for the cache, or has
+    /// been evicted.
+    private BitSet following(BitSet blocks, BitSet tier) {
+        int[] ends = blocks.stream().filter(number -> !blocks.get(number + 1)).toArray();
+        long bytes =
+                Math.min(
+                        STREAM_BYTES_MAX, query.bytesMax / Math.max(STREAMS_MIN, 2L * ends.length));
+        var ahead = (BitSet) blocks.clone();
+        for (int end : ends) {
+            IntStream.iterate(
+                            tier.nextSetBit(end + 1),
+                            number -> number >= 0,
+                            number -> tier.nextSetBit(number + 1))
+                    .limit(bytes / PartialCopy.BLOCK_BYTES)
+                    .forEach(ahead::set);
+        }
         return ahead;
     }
 

@@ -163,6 +163,22 @@ class ColdScanTest {
         }
     }
 
+    @Test
+    void cachedFilesLeaveRoomForThePagesOfOthers() throws Exception {
+        try (var table = new ColdTable(folder)) {
+            for (int i = 0; i < 6; i++) {
+                table.write(100, 150, 1_000L * i);
+            }
+            var some =
+                    new RowRequest(
+                            rows(ALL, compare(NOISE, Operator.GT, Long.MAX_VALUE / 100 * 99)),
+                            new Selection.All());
+
+            assertThat(table.heldPart(some, 4)).isBetween(0.2, 0.5);
+            assertThat(table.heldPart(some, 6)).isEqualTo(1);
+        }
+    }
+
     /// A file in a store whose requests wait, and then fail.
     private record StalledFile(Semaphore waiting, Semaphore failures) implements RangeReader {
         @Override

@@ -19,6 +19,7 @@ import terrane.core.table.MergeMode;
 import terrane.core.table.TableSchema;
 import terrane.core.time.SystemClock;
 import terrane.duckdb.DuckDatabase;
+import terrane.engine.manifest.Manifest;
 import terrane.engine.manifest.RegionPaths;
 import terrane.engine.memtable.Memtable;
 import terrane.engine.region.ParquetRegionEngine;
@@ -197,6 +198,50 @@ final class ColdTable implements AutoCloseable {
         return region -> engine.compute(piece, region);
     }
 
+    /// Scans with a cache that so many of the first files fill.
+    ///
+    /// @return the part of the cache that the query held
+    double heldPart(RowRequest request, int cachedCount) throws Exception {
+        var data = files.stream().map(SourceFile::file).toList();
+        var cached = data.subList(0, cachedCount);
+        long cacheBytes = cached.stream().mapToLong(Manifest.DataFile::sizeBytes).sum();
+        try (var cache =
+                        new FileCache(
+                                objects,
+                                Files.createTempDirectory(folder, "cache"),
+                                cacheBytes,
+                                0);
+                var query =
+                        new QueryFiles(
+                                new FileFetcher(cache, learned, 1 << 16, 1 << 20),
+                                new StoreTraffic())) {
+            for (var file : cached) {
+                cache.open(new RegionPaths(REGION).object(file), file.sizeBytes()).close();
+            }
+            learned.clear();
+            var open = open(query, WantedRows.of(request));
+            assertThat(result(scan(request), open))
+                    .isNotEmpty()
+                    .isEqualTo(localResult(scan(request)));
+            return (double) cache.usage().pinnedBytes() / cacheBytes;
+        }
+    }
+
+    private List<SourceFile> open(QueryFiles query, WantedRows wanted) throws InterruptedException {
+        var need =
+                new QueryFiles.Need(SCHEMA, () -> List.of(wanted), QueryFiles.Access.JAVA, false);
+        var data = files.stream().map(SourceFile::file).toList();
+        var paths = query.open(REGION, data, need, Transfers.Transfer::run);
+        return IntStream.range(0, data.size())
+                .mapToObj(i -> new SourceFile(paths.get(i), data.get(i)))
+                .toList();
+    }
+
+    private List<String> localResult(Scan scan) throws Exception {
+        learned.clear();
+        return result(scan, files);
+    }
+
     List<SourceFile> localFiles() {
         return files;
     }
@@ -210,10 +255,7 @@ final class ColdTable implements AutoCloseable {
     }
 
     private Cost cost(WantedRows wanted, long cacheBytes, Scan scan) throws Exception {
-        learned.clear();
-        var expected = result(scan, files);
-        var need =
-                new QueryFiles.Need(SCHEMA, () -> List.of(wanted), QueryFiles.Access.JAVA, false);
+        var expected = localResult(scan);
         var first = new StoreTraffic();
         var second = new StoreTraffic();
         long late = 0;
@@ -223,13 +265,9 @@ final class ColdTable implements AutoCloseable {
             for (var traffic : List.of(first, second)) {
                 learned.clear();
                 try (var query = new QueryFiles(fetcher, traffic)) {
-                    var data = files.stream().map(SourceFile::file).toList();
-                    var paths = query.open(REGION, data, need, Transfers.Transfer::run);
+                    var open = open(query, wanted);
                     long planned = traffic.requests();
-                    var open =
-                            IntStream.range(0, data.size())
-                                    .mapToObj(i -> new SourceFile(paths.get(i), data.get(i)));
-                    assertThat(result(scan, open.toList())).as("%s", wanted).isEqualTo(expected);
+                    assertThat(result(scan, open)).as("%s", wanted).isEqualTo(expected);
                     late += traffic.requests() - planned;
                 }
             }
