@@ -25,7 +25,9 @@ import terrane.engine.region.SourceFile;
 import terrane.engine.series.FileCaches;
 import terrane.engine.series.SeriesSelector;
 
+import java.io.FileNotFoundException;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -309,6 +311,13 @@ public final class AggregateScanner implements AutoCloseable {
             case ArithmeticException e ->
                     new TerraneException.Rejected(
                             ErrorCode.UNSUPPORTED, "a sum does not fit into 64 bits", e);
+            case FileNotFoundException e ->
+                    new TerraneException.Unavailable(
+                            ErrorCode.FOLDER_FAILED,
+                            "the local copy of a data file cannot be opened; repeat the query: "
+                                    + e.getMessage(),
+                            Duration.ZERO,
+                            e);
             case RuntimeException e -> e;
             case Error e -> throw e;
             case null, default ->

@@ -24,7 +24,6 @@ import terrane.engine.series.DataFileIndexCache.DataFileIndex;
 
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -32,6 +31,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
@@ -220,10 +220,7 @@ public final class SeriesSelector {
         try (var blocks = new CachedBlocks(name, path, start)) {
             return search.apply(blocks);
         } catch (UncheckedIOException e) {
-            if (e.getCause() instanceof InterruptedIOException interrupt) {
-                throw interrupt;
-            }
-            throw new IOException("cannot read the index of series file=" + path, e);
+            throw Objects.requireNonNull(e.getCause()); // it may be an interrupt, or a deleted copy
         }
     }
 

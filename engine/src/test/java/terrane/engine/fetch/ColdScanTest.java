@@ -179,6 +179,22 @@ class ColdScanTest {
         }
     }
 
+    @Test
+    void copyThatIsDeletedUnderAScanIsNotCalledDamaged() {
+        var scan = logs.scan(new RowRequest(rows(ALL), new Selection.All()));
+
+        assertThatThrownBy(() -> logs.result(scan, List.of(absent("deleted"))))
+                .isInstanceOf(TerraneException.Unavailable.class)
+                .hasMessageContaining("repeat the query");
+    }
+
+    private static SourceFile absent(String name) {
+        return new SourceFile(
+                folder.resolve(name),
+                new Manifest.DataFile(
+                        name, 1 << 20, 1 << 20, 0, 9, WalOffset.ZERO, WalOffset.ZERO, 1, false));
+    }
+
     /// A file in a store whose requests wait, and then fail.
     private record StalledFile(Semaphore waiting, Semaphore failures) implements RangeReader {
         @Override
@@ -213,19 +229,7 @@ class ColdScanTest {
                                         rows, List.of(), new PieceRequest.Shape.Filtered()))
                         : logs.scan(new RowRequest(rows, new Selection.All()));
         var store = new StalledFile(new Semaphore(0), new Semaphore(0));
-        var file =
-                new SourceFile(
-                        folder.resolve("stalled"),
-                        new Manifest.DataFile(
-                                "stalled",
-                                1 << 20,
-                                1 << 20,
-                                0,
-                                9,
-                                WalOffset.ZERO,
-                                WalOffset.ZERO,
-                                1,
-                                false));
+        var file = absent("stalled");
         int count = Math.min(32, Runtime.getRuntime().availableProcessors());
         RangeReader.Served.add(file.path(), store);
         try (var clients = Executors.newVirtualThreadPerTaskExecutor()) {
