@@ -426,8 +426,8 @@ class AdminServerTest {
     }
 
     @Test
-    void historyBeginsEmpty() throws IOException, InterruptedException {
-        assertThat(get("/admin/history?since=1").body())
+    void historyHasNoPointsOfTheFuture() throws IOException, InterruptedException {
+        assertThat(get("/admin/history?since=99999999999999").body())
                 .isEqualTo("{\"interval_ms\":10000,\"times\":[],\"series\":{}}");
         assertRefused("/admin/history?since=x", 400, "since is malformed");
     }
