@@ -18,10 +18,11 @@ async function readTables(db, condition, signal) {
 
 export const tablesNamedLike = (db, part, signal) => readTables(db, `contains(lower(table_name), lower(${quoteText(part)}))`, signal);
 
-// The tables with a field of text, as those of logs and traces have one.
+// The tables with a field of text, as those of logs and traces have one. Metrics have no partitions, and so are not read.
 export async function tablesWithText(db, signal) {
   const {tables} = await readTables(db, `table_name IN (SELECT table_name FROM information_schema.columns
-    WHERE table_schema = ${quoteText(db)} AND semantic_type = 'FIELD' AND data_type = 'string')`, signal);
+    WHERE table_schema = ${quoteText(db)} AND semantic_type = 'FIELD' AND data_type = 'string'
+      AND table_name IN (SELECT table_name FROM information_schema.partitions))`, signal);
   return tables.filter(table => !table.name.startsWith("__") && timeIndex(table));
 }
 

@@ -16,6 +16,7 @@ import terrane.core.table.TableName;
 import terrane.core.time.Clock;
 import terrane.core.time.Threads;
 import terrane.query.plan.TableLookup;
+import terrane.query.sql.system.choice.TableDirectory;
 import terrane.wire.message.UnreadableRecordReport;
 
 import java.lang.System.Logger;
@@ -265,6 +266,16 @@ public final class CatalogCache implements TableLookup, AutoCloseable {
     @Override
     public <T extends CatalogObject> Stream<T> objects(Class<T> kind) {
         return locked(known -> known.objects(kind));
+    }
+
+    @Override
+    public Stream<CatalogObject.LogicalTable> logicalIn(String schema) {
+        return locked(known -> known.logicalIn(schema));
+    }
+
+    @Override
+    public TableDirectory directory() {
+        return locked(CatalogView::directory).get();
     }
 
     /// The objects of one database, with itself. Does not look at the logical tables of others.

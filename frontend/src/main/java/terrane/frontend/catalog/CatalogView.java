@@ -1,5 +1,7 @@
 package terrane.frontend.catalog;
 
+import org.jspecify.annotations.Nullable;
+
 import terrane.core.LeaderHint;
 import terrane.core.RegionId;
 import terrane.core.TableId;
@@ -35,6 +37,7 @@ final class CatalogView {
     /// All but the logical tables.
     private final TreeMap<ObjectKey, CatalogObject> objects = new TreeMap<>();
 
+    private @Nullable LazyDirectory directory;
     private Access access = Access.OPEN;
     private long version;
     private boolean loaded;
@@ -99,12 +102,23 @@ final class CatalogView {
     Stream<CatalogObject> objectsIn(String schema) {
         var others =
                 objects.values().stream().filter(each -> each.key().name().schema().equals(schema));
-        return Stream.concat(
-                others.toList().stream(),
-                logicalTables
-                        .changedSince(-1, Optional.of(TableName.of(schema, "")))
-                        .takeWhile(entry -> entry.group().schema().equals(schema))
-                        .map(LogicalEntry::toTable));
+        return Stream.concat(others.toList().stream(), logicalIn(schema));
+    }
+
+    Stream<CatalogObject.LogicalTable> logicalIn(String schema) {
+        return logicalTables
+                .changedSince(-1, Optional.of(TableName.of(schema, "")))
+                .takeWhile(entry -> entry.group().schema().equals(schema))
+                .map(LogicalEntry::toTable);
+    }
+
+    /// The same one until a logical table or the name of a view changes.
+    LazyDirectory directory() {
+        var views = objects(ObjectKey.Kind.VIEW).stream().map(each -> each.key().name()).toList();
+        if (directory == null || !directory.isOf(views, logicalTables)) {
+            directory = new LazyDirectory(views, logicalTables);
+        }
+        return directory;
     }
 
     /// @param kind not that of logical tables

@@ -1,7 +1,5 @@
 package terrane.frontend.read;
 
-import org.jspecify.annotations.Nullable;
-
 import terrane.core.scan.TimeRange;
 import terrane.core.table.Table;
 import terrane.core.time.Clock;
@@ -10,6 +8,7 @@ import terrane.query.promql.LabelMatcher;
 import terrane.query.promql.PromValues;
 import terrane.query.promql.cardinality.Cardinality;
 import terrane.query.sql.system.VirtualRow;
+import terrane.query.sql.system.choice.TableChoice;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +16,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /// The rows of `metric_statistics` and `label_statistics` for one query: the last hour of the
-/// metrics that the client may read, in all databases.
+/// metrics that the client may read, in the databases that it asks about.
 final class CardinalityTables {
     private final SelectRunner runner;
     private final SelectRunner.Sources sources;
@@ -25,7 +24,7 @@ final class CardinalityTables {
     private final Clock clock;
 
     /// By database. A query that reads both tables counts once.
-    private @Nullable Map<String, Cardinality> counted;
+    private final Map<String, Cardinality> counted = new TreeMap<>();
 
     CardinalityTables(
             SelectRunner runner, SelectRunner.Sources sources, Session session, Clock clock) {
@@ -35,43 +34,42 @@ final class CardinalityTables {
         this.clock = clock;
     }
 
-    List<VirtualRow> metrics() throws InterruptedException {
+    List<VirtualRow> metrics(TableChoice choice) throws InterruptedException {
         var rows = new ArrayList<VirtualRow>();
-        count().forEach((database, found) ->
-                found.metrics()
-                        .forEach(each ->
-                                rows.add(
-                                        new VirtualRow.OfCounts(
-                                                List.of(
-                                                        database,
-                                                        each.name(),
-                                                        each.series(),
-                                                        each.newSeries(),
-                                                        each.endedSeries())))));
+        count(choice)
+                .forEach((database, found) ->
+                        found.metrics()
+                                .forEach(each ->
+                                        rows.add(
+                                                new VirtualRow.OfCounts(
+                                                        List.of(
+                                                                database,
+                                                                each.name(),
+                                                                each.series(),
+                                                                each.newSeries(),
+                                                                each.endedSeries())))));
         return rows;
     }
 
-    List<VirtualRow> labels() throws InterruptedException {
+    List<VirtualRow> labels(TableChoice choice) throws InterruptedException {
         var rows = new ArrayList<VirtualRow>();
-        count().forEach((database, found) ->
-                found.labels()
-                        .forEach(each ->
-                                rows.add(
-                                        new VirtualRow.OfCounts(
-                                                List.of(
-                                                        database,
-                                                        each.metric(),
-                                                        each.label(),
-                                                        each.series(),
-                                                        each.values(),
-                                                        each.newValues())))));
+        count(choice)
+                .forEach((database, found) ->
+                        found.labels()
+                                .forEach(each ->
+                                        rows.add(
+                                                new VirtualRow.OfCounts(
+                                                        List.of(
+                                                                database,
+                                                                each.metric(),
+                                                                each.label(),
+                                                                each.series(),
+                                                                each.values(),
+                                                                each.newValues())))));
         return rows;
     }
 
-    private Map<String, Cardinality> count() throws InterruptedException {
-        if (counted != null) {
-            return counted;
-        }
+    private Map<String, Cardinality> count(TableChoice choice) throws InterruptedException {
         long length = Cardinality.PERIOD.toMillis();
         var period = new TimeRange(clock.now().toEpochMilli() - length, PromValues.MILLIS_MAX);
         var databases =
@@ -79,13 +77,15 @@ final class CardinalityTables {
                         .filter(Table::isPhysical)
                         .map(table -> table.name().schema())
                         .distinct()
+                        .filter(database ->
+                                choice.reaches(database) && !counted.containsKey(database))
                         .toList();
         var store = runner.metrics(session);
-        var all = new TreeMap<String, Cardinality>();
+
         try (var memory = runner.newPromqlMemory()) {
             for (var database : databases) {
                 var selector = List.of(LabelMatcher.equal("__database__", database));
-                all.put(
+                counted.put(
                         database,
                         runner.inTurn(
                                 memory,
@@ -93,7 +93,6 @@ final class CardinalityTables {
                                 () -> store.count(selector, period, length, memory)));
             }
         }
-        counted = all;
-        return all;
+        return counted;
     }
 }

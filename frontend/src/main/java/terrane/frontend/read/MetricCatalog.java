@@ -121,10 +121,8 @@ public record MetricCatalog(TableLookup tables, String schema) {
                                         .stream()
                                         .map(CatalogObject.LogicalTable.class::cast))
                         .orElseGet(() ->
-                                tables.objects(CatalogObject.LogicalTable.class)
-                                        .filter(each ->
-                                                each.name().schema().equals(database)
-                                                        && !each.name().table().startsWith("__")));
+                                tables.logicalIn(database)
+                                        .filter(each -> !each.name().table().startsWith("__")));
         for (var matcher : onLabels(matchers)) {
             if (matcher.name().equals(Labels.NAME)) {
                 var test = matcher.compile();

@@ -8,6 +8,7 @@ import terrane.query.plan.TableLookup;
 import terrane.query.plan.TqlRelation;
 import terrane.query.sql.dialect.Dialect;
 import terrane.query.sql.parse.TqlQuery;
+import terrane.query.sql.system.choice.TableDirectory;
 
 import java.util.HashMap;
 import java.util.List;
@@ -71,5 +72,15 @@ final class TqlTables implements TableLookup {
     @Override
     public Dialect dialect() {
         return catalog.tables().dialect();
+    }
+
+    @Override
+    public Stream<CatalogObject.LogicalTable> logicalIn(String schema) {
+        return catalog.tables().logicalIn(schema);
+    }
+
+    @Override
+    public TableDirectory directory() {
+        return catalog.tables().directory();
     }
 }

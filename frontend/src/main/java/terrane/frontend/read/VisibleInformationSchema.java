@@ -5,6 +5,7 @@ import terrane.core.access.Privilege;
 import terrane.frontend.session.Session;
 import terrane.query.sql.system.InformationSchemaSource;
 import terrane.query.sql.system.VirtualRow;
+import terrane.query.sql.system.choice.TableChoice;
 
 import java.util.List;
 
@@ -97,12 +98,12 @@ final class VisibleInformationSchema implements InformationSchemaSource {
     }
 
     @Override
-    public List<VirtualRow> metricStatistics() throws InterruptedException {
-        return series.metrics();
+    public List<VirtualRow> metricStatistics(TableChoice choice) throws InterruptedException {
+        return series.metrics(choice);
     }
 
     @Override
-    public List<VirtualRow> labelStatistics() throws InterruptedException {
-        return series.labels();
+    public List<VirtualRow> labelStatistics(TableChoice choice) throws InterruptedException {
+        return series.labels(choice);
     }
 }

@@ -8,6 +8,7 @@ import terrane.core.table.Table;
 import terrane.core.table.TableName;
 import terrane.query.plan.TableLookup;
 import terrane.query.sql.dialect.Dialect;
+import terrane.query.sql.system.choice.TableDirectory;
 
 import java.util.List;
 import java.util.Optional;
@@ -43,10 +44,7 @@ public final class ReadableTables implements TableLookup {
 
     @Override
     public List<Table> all() {
-        return all.all().stream()
-                .filter(table ->
-                        client.allows(Privilege.READ, new AccessScope.OneTable(table.name())))
-                .toList();
+        return all.all().stream().filter(table -> mayRead(table.name())).toList();
     }
 
     @Override
@@ -79,5 +77,19 @@ public final class ReadableTables implements TableLookup {
                 .filter(object ->
                         databases.contains(object.key())
                                 || client.allows(Privilege.READ, object.key().scope()));
+    }
+
+    @Override
+    public Stream<CatalogObject.LogicalTable> logicalIn(String schema) {
+        return all.logicalIn(schema).filter(each -> mayRead(each.name()));
+    }
+
+    @Override
+    public TableDirectory directory() {
+        return all.directory().limitedTo(this::mayRead);
+    }
+
+    private boolean mayRead(TableName name) {
+        return client.allows(Privilege.READ, new AccessScope.OneTable(name));
     }
 }

@@ -61,7 +61,7 @@ final class CopyDatabaseExecutor {
         // Another frontend may have created a table a moment ago.
         cache.refresh(REFRESH_MAX);
         var schema = catalog.database(copy.schema());
-        var tables = cache.withLogical().filter(each -> each.name().schema().equals(schema));
+        var tables = cache.names(schema).flatMap(name -> cache.table(name).stream());
         return copy.isExport()
                 ? export(
                         copy,

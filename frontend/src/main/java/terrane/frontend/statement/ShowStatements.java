@@ -16,6 +16,7 @@ import terrane.query.sql.parse.Statement.ShowDatabases;
 import terrane.query.sql.parse.Statement.ShowTables;
 import terrane.query.sql.system.InformationSchemaTable;
 import terrane.query.sql.system.RequiredColumns;
+import terrane.query.sql.system.choice.NamePattern;
 import terrane.wire.message.FrontendRequest.SnapshotReport;
 
 import java.time.Instant;
@@ -24,7 +25,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Answers `SHOW` and `DESCRIBE` with GreptimeDB's column names.
@@ -36,7 +36,7 @@ public final class ShowStatements {
                 InformationSchemaTable.isSystem(statement.schema())
                         ? InformationSchemaTable.names(statement.schema())
                         : Stream.concat(
-                                        tables.names(),
+                                        tables.names(statement.schema()),
                                         tables.objects(CatalogObject.View.class)
                                                 .map(CatalogObject.View::name))
                                 .filter(name -> name.schema().equals(statement.schema()))
@@ -56,23 +56,9 @@ public final class ShowStatements {
         return StatementResult.column("Database", names.filter(like(statement.like())));
     }
 
-    /// `%` matches any text and `_` any character; a backslash escapes them.
+    /// Without a pattern, all names match.
     public static Predicate<String> like(Optional<String> pattern) {
-        if (pattern.isEmpty()) {
-            return _ -> true;
-        }
-        var regex = new StringBuilder();
-        boolean escaped = false;
-        for (char c : pattern.get().toCharArray()) {
-            if (!escaped && c == '\\') {
-                escaped = true;
-                continue;
-            }
-            boolean wild = !escaped && (c == '%' || c == '_');
-            regex.append(wild ? (c == '%' ? ".*" : ".") : Pattern.quote(String.valueOf(c)));
-            escaped = false;
-        }
-        return Pattern.compile(regex.toString(), Pattern.DOTALL).asMatchPredicate();
+        return pattern.isEmpty() ? _ -> true : new NamePattern(pattern.get());
     }
 
     static StatementResult describe(Table table) {

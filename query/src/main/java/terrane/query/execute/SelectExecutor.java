@@ -126,11 +126,14 @@ public final class SelectExecutor {
             TableSource source,
             InformationSchemaSource virtual)
             throws InterruptedException {
-        if (!plan.scans().isEmpty() || !plan.virtual().isEmpty() || !plan.tql().isEmpty()) {
+        if (!plan.scans().isEmpty() || !plan.tql().isEmpty()) {
             session.run(() -> check(session, plan));
+        } else if (!plan.virtual().isEmpty()) {
+            // To bind the views of the catalog mostly takes longer than to fill them.
+            session.run(() -> makeEmpty(session, plan));
         }
         for (var scan : plan.virtual()) {
-            var rows = InformationSchemaRows.rows(scan.table(), tables, virtual);
+            var rows = InformationSchemaRows.rows(scan.table(), scan.choice(), tables, virtual);
             VirtualLoad.fill(session, scan, rows);
         }
         var relations = new FetchedRelations(session);

@@ -1,6 +1,7 @@
 package terrane.query.plan;
 
 import terrane.query.sql.system.InformationSchemaTable;
+import terrane.query.sql.system.choice.TableChoice;
 
 import java.util.List;
 
@@ -32,6 +33,12 @@ public record SelectPlan(
     /// One result of PromQL, all of it.
     public record TqlScan(TqlRelation source, String relation) {}
 
-    /// One table of `information_schema`, all of it.
-    public record VirtualScan(InformationSchemaTable table, String relation) {}
+    /// One table of `information_schema`.
+    ///
+    /// @param choice the query needs no rows about other tables
+    public record VirtualScan(InformationSchemaTable table, String relation, TableChoice choice) {
+        public VirtualScan(InformationSchemaTable table, String relation) {
+            this(table, relation, TableChoice.ALL);
+        }
+    }
 }

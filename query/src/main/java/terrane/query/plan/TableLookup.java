@@ -5,6 +5,7 @@ import terrane.core.catalog.ObjectKey;
 import terrane.core.table.Table;
 import terrane.core.table.TableName;
 import terrane.query.sql.dialect.Dialect;
+import terrane.query.sql.system.choice.TableDirectory;
 
 import java.util.List;
 import java.util.Optional;
@@ -22,19 +23,24 @@ public interface TableLookup {
     /// All that have regions of their own, of all schemas, in order of their names.
     List<Table> all();
 
-    /// [#all], and then the logical ones.
-    default Stream<Table> withLogical() {
+    /// Those of a database: the ones with regions, and then the logical ones.
+    default Stream<TableName> names(String schema) {
         return Stream.concat(
-                all().stream(),
-                objects(CatalogObject.LogicalTable.class)
-                        .flatMap(each -> table(each.name()).stream()));
+                all().stream().map(Table::name).filter(name -> name.schema().equals(schema)),
+                logicalIn(schema).map(CatalogObject.LogicalTable::name));
     }
 
-    /// The names of [#withLogical], which take much less time.
-    default Stream<TableName> names() {
-        return Stream.concat(
-                all().stream().map(Table::name),
-                objects(CatalogObject.LogicalTable.class).map(CatalogObject.LogicalTable::name));
+    /// Those of one database, in order.
+    default Stream<CatalogObject.LogicalTable> logicalIn(String schema) {
+        return objects(CatalogObject.LogicalTable.class)
+                .filter(each -> each.name().schema().equals(schema));
+    }
+
+    default TableDirectory directory() {
+        return TableDirectory.of(
+                objects(CatalogObject.View.class).map(CatalogObject.View::name).toList(),
+                objects(CatalogObject.LogicalTable.class).toList(),
+                CatalogObject.LogicalTable::name);
     }
 
     /// In order of their keys. There may be a million, so prefer [#objects(Class)].

@@ -8,6 +8,7 @@ import terrane.core.table.TableName;
 import terrane.query.plan.TableLookup;
 import terrane.query.plan.TqlRelation;
 import terrane.query.sql.dialect.Dialect;
+import terrane.query.sql.system.choice.TableDirectory;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -90,5 +91,17 @@ final class RecordedLookup implements TableLookup {
     public <T extends CatalogObject> Stream<T> objects(Class<T> kind) {
         hasListed = true;
         return tables.objects(kind);
+    }
+
+    @Override
+    public Stream<CatalogObject.LogicalTable> logicalIn(String schema) {
+        hasListed = true;
+        return tables.logicalIn(schema);
+    }
+
+    @Override
+    public TableDirectory directory() {
+        hasListed = true;
+        return tables.directory();
     }
 }

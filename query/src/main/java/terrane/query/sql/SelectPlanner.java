@@ -128,7 +128,7 @@ public final class SelectPlanner {
             var tree = trees.parse(session, text);
             boolean isExpanded = expand(session, tree, schema, tables);
             var scope = new CatalogExpansion.Scope(schema, tables, variables);
-            boolean hasCatalog = CatalogExpansion.expand(catalog, session, tree, scope);
+            var system = CatalogExpansion.expand(catalog, session, tree, scope);
             var _ = walk(tree, schema, tables); // refuses what may not even be bound
             var binder = new Binder(session, functions(session), answers);
             var rules = new Rules(session, tables.dialect(), database.clock().now());
@@ -137,14 +137,15 @@ public final class SelectPlanner {
             var walk = walk(tree, schema, tables);
             boolean isUnchanged =
                     !isExpanded
-                            && !hasCatalog
+                            && !system.isChanged()
                             && !analysis.isChanged()
                             && walk.mentions().isEmpty();
             var select =
                     new AnalyzedSelect(
-                            replace(walk).plan(text, isUnchanged || !walk.hasCommonTables()),
+                            replace(walk, system)
+                                    .plan(text, isUnchanged || !walk.hasCommonTables()),
                             isUnchanged ? Optional.empty() : Optional.of(tree),
-                            hasCatalog || rules.hasReadClock());
+                            system.isChanged() || rules.hasReadClock());
             // A query with parameters is only described, and planned again with their values.
             if (analysis.untyped().isPresent() && !QueryNode.hasParameters(tree)) {
                 var plan = print(session, select);
@@ -334,8 +335,8 @@ public final class SelectPlanner {
     }
 
     /// Puts relations in the places of the tables.
-    private static Relations replace(QueryAnalyzer walk) {
-        var relations = new Relations();
+    private static Relations replace(QueryAnalyzer walk, CatalogExpansion.Expanded system) {
+        var relations = new Relations(system);
         for (var mention : walk.mentions()) {
             mention.allColumns |= walk.everyColumn() || walk.wholeRow(mention.alias);
             relations.replace(mention, walk);
@@ -370,9 +371,14 @@ public final class SelectPlanner {
         private final List<SelectPlan.VirtualScan> virtual = new ArrayList<>();
         private final List<SelectPlan.TqlScan> tql = new ArrayList<>();
 
+        private final CatalogExpansion.Expanded system;
         private int mentionCount;
 
         private record Scanned(Table table, ScanRequest spec) {}
+
+        Relations(CatalogExpansion.Expanded system) {
+            this.system = system;
+        }
 
         void replace(TableReference mention, QueryAnalyzer walk) {
             mentionCount++;
@@ -415,7 +421,7 @@ public final class SelectPlanner {
         }
 
         private String virtual(InformationSchemaTable table) {
-            var scan = new SelectPlan.VirtualScan(table, next());
+            var scan = new SelectPlan.VirtualScan(table, next(), system.choice(table));
             virtual.add(scan);
             return scan.relation();
         }

@@ -44,6 +44,8 @@ import terrane.frontend.session.Session;
 import terrane.frontend.statement.ShowStatements;
 import terrane.frontend.write.TableRows;
 import terrane.query.result.ResultVectors;
+import terrane.query.sql.system.DescribedTable;
+import terrane.query.sql.system.choice.TableChoice;
 import terrane.query.value.ArrowValues;
 
 import tools.jackson.databind.json.JsonMapper;
@@ -52,7 +54,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.function.Predicate;
 
 /// Answers Flight SQL, and takes the bulk writes of GreptimeDB's ingesters.
 final class FlightSqlService extends BasicFlightSqlProducer {
@@ -367,7 +369,7 @@ final class FlightSqlService extends BasicFlightSqlProducer {
                         .readable(session())
                         .objects(CatalogObject.Database.class)
                         .map(CatalogObject.Database::name)
-                        .filter(name -> matches(name, command.getDbSchemaFilterPattern()))
+                        .filter(matcher(command.getDbSchemaFilterPattern()))
                         .map(name -> List.<Object>of(TableName.CATALOG, name))
                         .toList());
     }
@@ -391,15 +393,20 @@ final class FlightSqlService extends BasicFlightSqlProducer {
     public void getStreamTables(
             CommandGetTables command, CallContext call, ServerStreamListener client) {
         var readable = context.queries().readable(session());
-        var tables =
-                readable.withLogical()
-                        .map(table -> new Listed(table.name(), "TABLE", table.schema().columns()));
-        var views =
-                readable.objects(CatalogObject.View.class)
-                        .map(view -> new Listed(view.name(), "VIEW", view.columns()));
+        var choice =
+                new TableChoice.InDatabases(matcher(command.getDbSchemaFilterPattern()))
+                        .and(
+                                new TableChoice.WithNames(
+                                        matcher(command.getTableNameFilterPattern())));
+        var types = command.getTableTypesList();
         var rows =
-                Stream.concat(tables, views)
-                        .filter(each -> isWanted(each, command))
+                DescribedTable.find(readable, choice)
+                        .map(each ->
+                                new Listed(
+                                        each.name(),
+                                        each.table().isPresent() ? "TABLE" : "VIEW",
+                                        each.columns()))
+                        .filter(each -> types.isEmpty() || types.contains(each.type()))
                         .sorted(Comparator.comparing(Listed::name))
                         .map(Listed::row)
                         .toList();
@@ -411,16 +418,8 @@ final class FlightSqlService extends BasicFlightSqlProducer {
                 rows);
     }
 
-    private static boolean isWanted(Listed table, CommandGetTables command) {
-        return !table.name().isDropped()
-                && matches(table.name().schema(), command.getDbSchemaFilterPattern())
-                && matches(table.name().table(), command.getTableNameFilterPattern())
-                && (command.getTableTypesCount() == 0
-                        || command.getTableTypesList().contains(table.type()));
-    }
-
-    private static boolean matches(String name, String pattern) {
-        return pattern.isEmpty() || ShowStatements.like(Optional.of(pattern)).test(name);
+    private static Predicate<String> matcher(String pattern) {
+        return ShowStatements.like(Optional.of(pattern).filter(text -> !text.isEmpty()));
     }
 
     private void list(ServerStreamListener client, Schema columns, List<List<Object>> rows) {

@@ -8,6 +8,10 @@ import terrane.query.plan.TableLookup;
 import terrane.query.sql.analyze.TableReference;
 import terrane.query.sql.dialect.SessionVariables;
 import terrane.query.sql.system.SystemCatalog.Definition;
+import terrane.query.sql.system.choice.TableChoice;
+import terrane.query.sql.system.choice.TableChooser;
+import terrane.query.sql.tree.QueryNode;
+import terrane.query.sql.tree.RelationNode;
 import terrane.query.sql.tree.SqlNodes;
 
 import tools.jackson.databind.JsonNode;
@@ -21,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /// Replaces the views, functions, types and variables of PostgreSQL's and MySQL's catalogs in the
 /// tree of one query, so that only tables of [InformationSchemaTable] and functions of DuckDB stay.
@@ -67,7 +70,13 @@ public final class CatalogExpansion {
     private final SystemCatalog catalog;
     private final DuckSession session;
     private final Scope scope;
-    private final Set<String> commonTables;
+    private final SystemNames meanings;
+    private final Optional<TableChooser> chooser;
+    private final Map<String, TableChoice> choices = new HashMap<>();
+
+    /// The node of the client's query whose definition is being put in.
+    private JsonNode origin;
+
     private boolean isChanged;
 
     /// What the names in a query mean.
@@ -75,26 +84,33 @@ public final class CatalogExpansion {
     /// @param schema of tables without a schema in their name
     public record Scope(String schema, TableLookup tables, SessionVariables variables) {}
 
+    /// @param choices by the name of a table without its schema
+    public record Expanded(boolean isChanged, Map<String, TableChoice> choices) {
+        /// The tables whose rows the query needs there.
+        public TableChoice choice(InformationSchemaTable table) {
+            return choices.getOrDefault(table.table(), TableChoice.ALL);
+        }
+    }
+
     private CatalogExpansion(
-            SystemCatalog catalog, DuckSession session, Scope scope, Set<String> commonTables) {
+            SystemCatalog catalog, DuckSession session, Scope scope, JsonNode tree) {
         this.catalog = catalog;
         this.session = session;
         this.scope = scope;
-        this.commonTables = commonTables;
+        this.meanings = new SystemNames(tree, scope.schema(), scope.tables());
+        this.chooser =
+                meanings.hasSystemName(tree)
+                        ? Optional.of(new TableChooser(QueryNode.root(tree), meanings))
+                        : Optional.empty();
+        this.origin = tree;
     }
 
-    /// @return whether the tree has changed
-    public static boolean expand(
+    public static Expanded expand(
             SystemCatalog catalog, DuckSession session, JsonNode tree, Scope scope)
             throws InterruptedException {
-        var commonTables =
-                tree.findValues("cte_map").stream()
-                        .flatMap(ctes -> ctes.path("map").valueStream())
-                        .map(cte -> TableReference.lower(cte.path("key").asString("")))
-                        .collect(Collectors.toSet());
-        var expansion = new CatalogExpansion(catalog, session, scope, commonTables);
+        var expansion = new CatalogExpansion(catalog, session, scope, tree);
         var _ = expansion.rewrite(tree, Set.of());
-        return expansion.isChanged;
+        return new Expanded(expansion.isChanged, expansion.choices);
     }
 
     /// @param active names of the definitions in which the node stands; their own names mean
@@ -120,6 +136,7 @@ public final class CatalogExpansion {
                 object.set(name, rewrite(object.path(name), active));
             }
         }
+        origin = active.isEmpty() ? object : origin;
         return switch (object.path("class").asString("")) {
             case "FUNCTION" -> function(object, active);
             case "CAST" -> cast(object, type, active);
@@ -312,12 +329,7 @@ public final class CatalogExpansion {
         }
         boolean isText = child.path("literal").path("kind").asString("").equals("STRING");
         if (isText && type.equals("regclass")) {
-            boolean isNumber = text.matches("[0-9]{1,18}");
-            long oid =
-                    isNumber
-                            ? Long.parseLong(text)
-                            : SystemCatalog.oid(text, scope.schema(), scope.tables());
-            return changed(cast, SqlNodes.integer(oid));
+            return changed(cast, SqlNodes.integer(meanings.oid(text)));
         }
         if (isText) {
             String name = text.substring(text.lastIndexOf('.') + 1);
@@ -380,7 +392,9 @@ public final class CatalogExpansion {
                         .valueStream()
                         .map(part -> TableReference.lower(part.asString("")))
                         .toList();
-        String name = viewName(path);
+        String name = meanings.viewName(RelationNode.of(reference));
+        chooser.ifPresent(
+                each -> choices.merge(path.getLast(), each.choice(origin), TableChoice::or));
         if (active.contains(name)) {
             return reference;
         }
@@ -396,19 +410,6 @@ public final class CatalogExpansion {
                         path.getLast(),
                         SystemCatalog.parseRelation(session, values.get()))
                 : reference;
-    }
-
-    /// The schema and name of the view that a table may mean. PostgreSQL looks into its catalog
-    /// first.
-    private String viewName(List<String> path) {
-        if (path.size() > 1) {
-            return path.get(path.size() - 2) + "." + path.getLast();
-        }
-        String name = path.isEmpty() ? "" : path.getFirst();
-        if (commonTables.contains(name)) {
-            return "";
-        }
-        return (name.startsWith("pg_") ? SystemCatalog.POSTGRESQL : scope.schema()) + "." + name;
     }
 
     /// The query for the variables of this session, if a table has that name.
@@ -463,6 +464,7 @@ public final class CatalogExpansion {
             throws InterruptedException {
         var call = (ObjectNode) reference.path("function");
         call.set("arguments", rewrite(call.path("arguments"), active));
+        origin = active.isEmpty() ? reference : origin;
         unqualify(call, "function_name");
         String name = TableReference.lower(call.path("function_name").asString(""));
         var view = SystemCatalog.view(SystemCatalog.POSTGRESQL + "." + name);

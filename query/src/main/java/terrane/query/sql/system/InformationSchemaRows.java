@@ -5,11 +5,13 @@ import org.jspecify.annotations.Nullable;
 import terrane.core.catalog.CatalogObject;
 import terrane.core.table.Column;
 import terrane.core.table.KeptOption;
+import terrane.core.table.MergeMode;
 import terrane.core.table.Table;
 import terrane.core.table.TableName;
 import terrane.query.plan.TableLookup;
 import terrane.query.sql.parse.ColumnDefaults;
 import terrane.query.sql.parse.CreateTablePrinter;
+import terrane.query.sql.system.choice.TableChoice;
 
 import tools.jackson.databind.json.JsonMapper;
 
@@ -29,34 +31,43 @@ public final class InformationSchemaRows {
     private InformationSchemaRows() {}
 
     /// Makes those of logical tables only when they are read, because there may be millions.
+    ///
+    /// @param choice rows about other tables may be missing
     public static Stream<? extends VirtualRow> rows(
-            InformationSchemaTable table, TableLookup tables, InformationSchemaSource virtual)
+            InformationSchemaTable table,
+            TableChoice choice,
+            TableLookup tables,
+            InformationSchemaSource virtual)
             throws InterruptedException {
-        var stored = tables.withLogical().filter(each -> !each.name().isDropped());
-        var views = tables.objects(CatalogObject.View.class);
         return switch (table) {
             case TABLES ->
-                    Stream.concat(
-                            stored.map(InformationSchemaRows::table),
-                            views.map(InformationSchemaRows::table));
+                    DescribedTable.find(tables, choice)
+                            .map(each ->
+                                    each.table()
+                                            .map(stored -> table(each, stored))
+                                            .orElseGet(() -> view(each)));
+            case RELATIONS ->
+                    DescribedTable.find(tables, choice).map(InformationSchemaRows::relation);
+            case REMARKS ->
+                    DescribedTable.find(tables, choice).flatMap(InformationSchemaRows::remarks);
             case TABLE_SEMANTICS ->
                     tables.all().stream()
                             .filter(each -> !each.name().isDropped())
                             .flatMap(InformationSchemaRows::semantics);
             case COLUMNS ->
-                    Stream.concat(
-                            stored.flatMap(each -> columns(each.name(), each.schema().columns())),
-                            views.flatMap(view -> columns(view.name(), view.columns())));
+                    DescribedTable.find(tables, choice)
+                            .flatMap(each -> columns(each.name(), each.columns()));
             case SCHEMATA ->
                     tables.objects(CatalogObject.Database.class)
                             .map(each -> row(each.name(), options(each.options())));
             case VIEWS ->
-                    views.map(view ->
-                            row(
-                                    view.name().catalog(),
-                                    view.name().schema(),
-                                    view.name().table(),
-                                    view.query().statement()));
+                    tables.objects(CatalogObject.View.class)
+                            .map(view ->
+                                    row(
+                                            view.name().catalog(),
+                                            view.name().schema(),
+                                            view.name().table(),
+                                            view.query().statement()));
             case FLOWS -> tables.objects(CatalogObject.Flow.class).map(InformationSchemaRows::flow);
             case PARTITIONS -> tables.all().stream().flatMap(InformationSchemaRows::partitions);
             case REGION_PEERS -> virtual.regionPeers().stream();
@@ -69,8 +80,8 @@ public final class InformationSchemaRows {
             case PROCESS_LIST -> virtual.processes().stream();
             case EVENTS -> virtual.events().stream();
             case REFUSED_ROWS -> virtual.refusedRows().stream();
-            case METRIC_STATISTICS -> virtual.metricStatistics().stream();
-            case LABEL_STATISTICS -> virtual.labelStatistics().stream();
+            case METRIC_STATISTICS -> virtual.metricStatistics(choice).stream();
+            case LABEL_STATISTICS -> virtual.labelStatistics(choice).stream();
             case SLOW_QUERIES -> virtual.slowQueries().stream();
         };
     }
@@ -107,14 +118,58 @@ public final class InformationSchemaRows {
                 progress.error());
     }
 
-    private static VirtualRow table(CatalogObject.View view) {
+    /// A table's rows are unique by tags and time, unless it is in append mode.
+    private static VirtualRow relation(DescribedTable table) {
+        var columns = table.columns();
+        var tags = new StringBuilder();
+        int time = 0;
+        for (int i = 0; i < columns.size(); i++) {
+            switch (columns.get(i).semantic()) {
+                case TAG -> tags.append(i + 1).append(',');
+                case TIMESTAMP -> time = i + 1;
+                case FIELD -> {}
+            }
+        }
+        boolean hasKey =
+                table.table()
+                        .filter(each -> each.schema().mergeMode() != MergeMode.APPEND)
+                        .isPresent();
+        return row(
+                table.name().schema(),
+                table.name().table(),
+                table.oid(),
+                table.table().isEmpty(),
+                (long) columns.size(),
+                hasKey ? tags.append(time).toString() : null);
+    }
+
+    private static Stream<VirtualRow> remarks(DescribedTable table) {
+        var rows = new ArrayList<VirtualRow>();
+        table.table()
+                .map(each -> each.options().get(Column.COMMENT))
+                .ifPresent(comment -> rows.add(row(table.oid(), 0L, comment, null)));
+        for (int i = 0; i < table.columns().size(); i++) {
+            var column = table.columns().get(i);
+            var comment = column.attributes().get(Column.COMMENT);
+            if (comment != null || column.defaultValue().isPresent()) {
+                rows.add(row(table.oid(), i + 1L, comment, defaultOf(column)));
+            }
+        }
+        return rows.stream();
+    }
+
+    private static @Nullable String defaultOf(Column column) {
+        return column.defaultValue().isPresent() ? ColumnDefaults.describe(column) : null;
+    }
+
+    private static VirtualRow view(DescribedTable view) {
         var name = view.name();
         return row(
                 name.catalog(),
                 name.schema(),
                 name.table(),
                 "VIEW",
-                SystemCatalog.oid(view),
+                view.oid(),
                 null,
                 "",
                 0L,
@@ -122,15 +177,15 @@ public final class InformationSchemaRows {
                 null);
     }
 
-    private static VirtualRow table(Table table) {
+    private static VirtualRow table(DescribedTable listed, Table table) {
         String options = options(table.schema().writtenOptions());
         return new VirtualRow.OfCatalog(
                 VirtualRow.row(
-                        table.name().catalog(),
-                        table.name().schema(),
-                        table.name().table(),
+                        listed.name().catalog(),
+                        listed.name().schema(),
+                        listed.name().table(),
                         "BASE TABLE",
-                        SystemCatalog.oid(table),
+                        listed.oid(),
                         CreateTablePrinter.engine(table),
                         options,
                         table.isLogical() ? 0L : (long) table.partitions().regionCount(),
@@ -186,9 +241,7 @@ public final class InformationSchemaRows {
                                     column.semantic().name(),
                                     VirtualRow.yesOrNo(column.nullable()),
                                     key(column),
-                                    column.defaultValue().isEmpty()
-                                            ? null
-                                            : ColumnDefaults.describe(column),
+                                    defaultOf(column),
                                     column.attributes().get(Column.COMMENT),
                                     indexes(column))));
         }

@@ -1,5 +1,7 @@
 package terrane.query.sql.system;
 
+import terrane.query.sql.system.choice.TableChoice;
+
 import java.util.List;
 
 /// Provides the rows of `information_schema` that are not in the catalog. A method is called only
@@ -32,12 +34,12 @@ public interface InformationSchemaSource {
     }
 
     /// Empty for a source that reads no regions.
-    default List<VirtualRow> metricStatistics() throws InterruptedException {
+    default List<VirtualRow> metricStatistics(TableChoice choice) throws InterruptedException {
         return List.of();
     }
 
     /// Empty for a source that reads no regions.
-    default List<VirtualRow> labelStatistics() throws InterruptedException {
+    default List<VirtualRow> labelStatistics(TableChoice choice) throws InterruptedException {
         return List.of();
     }
 }

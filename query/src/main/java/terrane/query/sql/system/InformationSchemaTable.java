@@ -33,6 +33,24 @@ public enum InformationSchemaTable {
             column("region_count", UINT64),
             column("table_comment", STRING),
             column("create_time", TIMESTAMP_MILLISECOND)),
+
+    /// What `pg_catalog` needs to list tables without their columns. It is not listed itself.
+    RELATIONS(
+            "terrane_relations",
+            column("table_schema", STRING),
+            column("table_name", STRING),
+            column("table_oid", INT64),
+            column("is_view", BOOLEAN),
+            column("column_count", INT64),
+            column("key_positions", STRING)),
+
+    /// Only the columns that have a comment or a default; place 0 is the table. Not listed either.
+    REMARKS(
+            "terrane_remarks",
+            column("table_oid", INT64),
+            column("place", INT64),
+            column("description", STRING),
+            column("column_default", STRING)),
     TABLE_SEMANTICS(
             "table_semantics",
             column("table_catalog", STRING),
@@ -288,7 +306,10 @@ public enum InformationSchemaTable {
     public static Stream<String> names(String schema) {
         var tables =
                 Arrays.stream(values())
-                        .filter(table -> table.schema().equals(schema))
+                        .filter(table ->
+                                table != RELATIONS
+                                        && table != REMARKS
+                                        && table.schema().equals(schema))
                         .map(InformationSchemaTable::table);
         return Stream.concat(tables, SystemCatalog.views(schema)).distinct().sorted();
     }

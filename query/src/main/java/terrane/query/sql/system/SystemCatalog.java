@@ -1,12 +1,11 @@
 package terrane.query.sql.system;
 
 import terrane.core.TerraneException;
-import terrane.core.catalog.CatalogObject;
-import terrane.core.table.Table;
 import terrane.core.table.TableName;
 import terrane.duckdb.DuckSession;
 import terrane.query.plan.TableLookup;
 import terrane.query.sql.analyze.SimilarNames;
+import terrane.query.sql.system.choice.TableChoice;
 import terrane.query.sql.tree.SqlAst;
 
 import tools.jackson.databind.JsonNode;
@@ -24,7 +23,6 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import java.util.zip.CRC32C;
 
 /// The views and functions of `information_schema` and `pg_catalog` that are SQL text, in two
 /// resource files. [CatalogExpansion] puts them into queries.
@@ -36,6 +34,8 @@ public final class SystemCatalog {
             Pattern.compile(
                     "CREATE (?:VIEW|MACRO) ([a-z_.]+)(?:\\(([^)]*)\\))? AS\\s+(.+)",
                     Pattern.DOTALL);
+
+    private static final Pattern EMPTY_OID = Pattern.compile("0::oid AS (\\w+)");
 
     private static final Map<String, Definition> DEFINITIONS =
             read("information_schema.sql", "pg_catalog.sql");
@@ -116,20 +116,12 @@ public final class SystemCatalog {
                 .map(name -> name.substring(schema.length() + 1));
     }
 
-    static long oid(Table table) {
-        return table.isLogical() ? oid(table.name()) : VirtualRow.unsigned(table.id());
-    }
-
-    static long oid(CatalogObject.View view) {
-        return oid(view.name());
-    }
-
-    /// Views and logical tables have no id. This is far above those of tables, and fits into a
-    /// signed integer.
-    private static long oid(TableName name) {
-        var sum = new CRC32C();
-        sum.update(name.toString().getBytes(StandardCharsets.UTF_8));
-        return (1L << 30) | (sum.getValue() & Integer.MAX_VALUE);
+    /// The columns with OIDs of a view that never has a row; none for any other.
+    static List<String> emptyColumns(String view) {
+        return view(view).map(Definition::sql).filter(sql -> sql.endsWith("WHERE false")).stream()
+                .flatMap(sql -> EMPTY_OID.matcher(sql).results())
+                .map(match -> match.group(1))
+                .toList();
     }
 
     /// The OID of a table, as PostgreSQL's `'name'::regclass` finds it.
@@ -137,15 +129,18 @@ public final class SystemCatalog {
     /// @param schema of a name without one
     /// @throws TerraneException.Rejected if there is no such table
     static long oid(String text, String schema, TableLookup tables) {
+        if (text.matches("[0-9]{1,18}")) {
+            return Long.parseLong(text);
+        }
         var parts = text.replace("\"", "").split("\\.", -1);
         String name = parts[parts.length - 1];
         String named = parts.length > 1 ? parts[parts.length - 2] : schema;
-        return tables.names()
-                .filter(TableName.of(named, name)::equals)
+        var choice =
+                new TableChoice.InDatabases(named::equals)
+                        .and(new TableChoice.WithNames(name::equals));
+        return DescribedTable.find(tables, choice)
+                .map(DescribedTable::oid)
                 .findFirst()
-                .flatMap(tables::table)
-                .map(SystemCatalog::oid)
-                .or(() -> tables.view(TableName.of(named, name)).map(SystemCatalog::oid))
                 .or(() -> Optional.ofNullable(RELATIONS.get(name)))
                 .orElseThrow(() ->
                         SimilarNames.tableNotFound(

@@ -1,8 +1,9 @@
 -- The catalog of PostgreSQL, as its clients read it, over the tables of information_schema.
 -- A table's OID is its id in Terrane; types have PostgreSQL's OIDs. A table's rows are unique by tags
 -- and time, which is shown as its primary key. The key's OID is the table's plus 2147483648.
--- Parameters of macros begin with an underscore. Each definition ends with a semicolon at the end of
--- a line.
+-- Parameters of macros begin with an underscore. So do the columns of their subqueries, which would
+-- otherwise take the place of an argument's columns. KeyRole names the columns that tell which table
+-- a row describes. Each definition ends with a semicolon at the end of a line.
 
 -- Functions.
 
@@ -42,11 +43,13 @@ CREATE MACRO format_type(_oid, _modifier) AS
     WHEN 2205 THEN 'regclass' WHEN 2206 THEN 'regtype' WHEN 2278 THEN 'void' WHEN 2950 THEN 'uuid'
     WHEN 3802 THEN 'jsonb' ELSE CASE WHEN _oid IS NOT NULL THEN '???' END END;
 CREATE MACRO regclass_name(_oid) AS
-  coalesce((SELECT any_value(relname) FROM pg_catalog.pg_class WHERE oid = _oid),
+  coalesce((SELECT any_value(_table)
+    FROM (SELECT oid AS _id, relname AS _table FROM pg_catalog.pg_class) AS _all WHERE _id = _oid),
     CAST(_oid AS VARCHAR));
 CREATE MACRO regtype_name(_oid) AS format_type(_oid, NULL);
 CREATE MACRO regnamespace_name(_oid) AS
-  coalesce((SELECT any_value(nspname) FROM pg_catalog.pg_namespace WHERE oid = _oid),
+  coalesce((SELECT any_value(_schema)
+    FROM (SELECT oid AS _id, nspname AS _schema FROM pg_catalog.pg_namespace) AS _all WHERE _id = _oid),
     CAST(_oid AS VARCHAR));
 CREATE MACRO to_regclass(_name) AS
   (SELECT min(_id)
@@ -59,8 +62,8 @@ CREATE MACRO to_regtype(_name) AS
   WHERE parse_ident(_name)[-1] IN (_short, _long));
 -- A name without a database means a table of the current one.
 CREATE MACRO pg_table_is_visible(_oid) AS
-  CAST(_oid AS BIGINT) % 2147483648 IN (SELECT CAST(table_id AS BIGINT)
-    FROM information_schema.tables WHERE table_schema = current_schema());
+  CASE WHEN _oid IS NOT NULL THEN CAST(_oid AS BIGINT) % 2147483648 IN (SELECT table_oid
+    FROM information_schema.terrane_relations WHERE table_schema = current_schema()) END;
 -- There are no such locks, so a session never has one. Pools call this for each connection they take back.
 CREATE MACRO pg_advisory_unlock_all() AS CAST(NULL AS VARCHAR);
 CREATE MACRO pg_get_userbyid(_oid) AS 'greptime';
@@ -68,16 +71,16 @@ CREATE MACRO pg_encoding_to_char(_encoding) AS 'UTF8';
 CREATE MACRO pg_get_expr(_expression, _relation) AS CAST(_expression AS VARCHAR);
 CREATE MACRO pg_get_expr(_expression, _relation, _pretty) AS CAST(_expression AS VARCHAR);
 CREATE MACRO pg_get_constraintdef(_oid) AS
-  (SELECT any_value('PRIMARY KEY (' || array_to_string(names, ', ') || ')')
-    FROM pg_catalog.terrane_keys WHERE key_oid = _oid);
+  (SELECT any_value('PRIMARY KEY (' || array_to_string(_names, ', ') || ')')
+    FROM pg_catalog.terrane_key_names WHERE _id = _oid);
 CREATE MACRO pg_get_constraintdef(_oid, _pretty) AS pg_get_constraintdef(_oid);
 CREATE MACRO pg_get_indexdef(_oid) AS
-  (SELECT any_value('CREATE UNIQUE INDEX ' || table_name || '_pkey ON ' || table_schema || '.'
-      || table_name || ' USING btree (' || array_to_string(names, ', ') || ')')
-    FROM pg_catalog.terrane_keys WHERE key_oid = _oid);
+  (SELECT any_value('CREATE UNIQUE INDEX ' || _table || '_pkey ON ' || _schema || '.'
+      || _table || ' USING btree (' || array_to_string(_names, ', ') || ')')
+    FROM pg_catalog.terrane_key_names WHERE _id = _oid);
 CREATE MACRO pg_get_indexdef(_oid, _column, _pretty) AS
   CASE WHEN _column = 0 THEN pg_get_indexdef(_oid)
-    ELSE (SELECT any_value(names[_column]) FROM pg_catalog.terrane_keys WHERE key_oid = _oid) END;
+    ELSE (SELECT any_value(_names[_column]) FROM pg_catalog.terrane_key_names WHERE _id = _oid) END;
 CREATE MACRO pg_get_partkeydef(_oid) AS CAST(NULL AS VARCHAR);
 CREATE MACRO pg_get_viewdef(_oid) AS
   (SELECT any_value(_definition)
@@ -104,13 +107,12 @@ CREATE MACRO pg_stat_get_numscans(_oid) AS CAST(NULL AS BIGINT);
 CREATE MACRO obj_description(_oid, _catalog) AS
   CASE WHEN _catalog = 'pg_class' THEN obj_description(_oid) END;
 CREATE MACRO obj_description(_oid) AS
-  (SELECT any_value(_comment)
-  FROM (SELECT table_id AS _id, table_comment AS _comment FROM information_schema.tables) AS _tables
-  WHERE _id = _oid);
+  col_description(_oid, 0);
 CREATE MACRO shobj_description(_oid, _catalog) AS CAST(NULL AS VARCHAR);
 CREATE MACRO col_description(_table, _column) AS
-  (SELECT any_value(description) FROM pg_catalog.pg_description
-    WHERE objoid = _table AND objsubid = _column);
+  (SELECT any_value(_text)
+  FROM (SELECT objoid AS _id, objsubid AS _place, description AS _text FROM pg_catalog.pg_description) AS _all
+  WHERE _id = _table AND _place = _column);
 CREATE MACRO quote_ident(_name) AS
   CASE WHEN regexp_full_match(_name, '[a-z_][a-z0-9_$]*') THEN _name
     ELSE '"' || replace(_name, '"', '""') || '"' END;
@@ -145,16 +147,15 @@ CREATE MACRO has_database_privilege(_user, _database, _privilege) AS allows(_pri
 -- Tables. Dropped tables, which information_schema shows in a schema of their own, are left out.
 
 CREATE VIEW pg_catalog.terrane_keys AS
-SELECT t.table_id + 2147483648 AS key_oid, any_value(t.table_id) AS table_oid, t.table_schema,
-  t.table_name,
+SELECT table_oid + 2147483648 AS key_oid, table_oid, table_schema, table_name,
+  CAST(string_split(key_positions, ',') AS SMALLINT[]) AS positions
+FROM information_schema.terrane_relations WHERE key_positions IS NOT NULL;
+
+CREATE VIEW pg_catalog.terrane_key_names AS
+SELECT k.key_oid AS _id, k.table_schema AS _schema, k.table_name AS _table,
   list(quote_ident(c.column_name)
-    ORDER BY CASE c.semantic_type WHEN 'TAG' THEN 0 ELSE 1 END, c.ordinal_position) AS names,
-  list(CAST(c.ordinal_position AS SMALLINT)
-    ORDER BY CASE c.semantic_type WHEN 'TAG' THEN 0 ELSE 1 END, c.ordinal_position) AS positions
-FROM (SELECT CAST(table_id AS BIGINT) AS table_id, table_schema, table_name
-    FROM information_schema.tables
-    WHERE create_options NOT LIKE '%append_mode=true%') AS t
-  JOIN information_schema.columns c USING (table_schema, table_name)
+    ORDER BY CASE c.semantic_type WHEN 'TAG' THEN 0 ELSE 1 END, c.ordinal_position) AS _names
+FROM pg_catalog.terrane_keys k JOIN information_schema.columns c USING (table_schema, table_name)
 WHERE c.semantic_type <> 'FIELD'
 GROUP BY ALL;
 
@@ -185,14 +186,11 @@ SELECT oid, relname, relnamespace, CAST(0 AS BIGINT) AS reltype, CAST(0 AS BIGIN
   CAST(0 AS BIGINT) AS relminmxid, CAST(NULL AS VARCHAR[]) AS relacl,
   CAST(NULL AS VARCHAR[]) AS reloptions, CAST(NULL AS VARCHAR) AS relpartbound
 FROM (
-  SELECT CAST(table_id AS BIGINT) AS oid, table_name AS relname, schema_oid(table_schema) AS relnamespace,
-    CAST(2 AS BIGINT) AS relam, table_type <> 'VIEW' AND create_options NOT LIKE '%append_mode=true%' AS relhasindex,
-    CASE table_type WHEN 'VIEW' THEN 'v' ELSE 'r' END AS relkind, columns.relnatts
-  FROM information_schema.tables
-    JOIN (SELECT table_schema, table_name, count(*) AS relnatts
-      FROM information_schema.columns GROUP BY ALL) AS columns
-      USING (table_schema, table_name)
-  UNION ALL SELECT key_oid, table_name || '_pkey', schema_oid(table_schema), 403, false, 'i', len(names)
+  SELECT table_oid AS oid, table_name AS relname, schema_oid(table_schema) AS relnamespace,
+    CAST(2 AS BIGINT) AS relam, key_positions IS NOT NULL AS relhasindex,
+    CASE WHEN is_view THEN 'v' ELSE 'r' END AS relkind, column_count AS relnatts
+  FROM information_schema.terrane_relations
+  UNION ALL SELECT key_oid, table_name || '_pkey', schema_oid(table_schema), 403, false, 'i', len(positions)
   FROM pg_catalog.terrane_keys) AS relations;
 
 CREATE VIEW pg_catalog.pg_attribute AS
@@ -208,32 +206,24 @@ SELECT attrelid, attname, atttypid, -1 AS attstattarget, type_length(atttypid) A
   CAST(NULL AS VARCHAR[]) AS attacl, CAST(NULL AS VARCHAR[]) AS attoptions,
   CAST(NULL AS VARCHAR[]) AS attfdwoptions, CAST(NULL AS VARCHAR) AS attmissingval
 FROM (
-  SELECT CAST(t.table_id AS BIGINT) AS attrelid, c.column_name AS attname,
+  SELECT t.table_oid AS attrelid, c.column_name AS attname,
     type_oid(c.greptime_data_type) AS atttypid, c.*
   FROM information_schema.columns c
-    JOIN information_schema.tables t USING (table_schema, table_name)) AS attributes;
+    JOIN information_schema.terrane_relations t USING (table_schema, table_name)) AS attributes;
 
 CREATE VIEW pg_catalog.pg_attrdef AS
-SELECT attributes.attrelid * 65536 + attributes.attnum AS oid, attributes.attrelid AS adrelid,
-  attributes.attnum AS adnum, c.column_default AS adbin
-FROM pg_catalog.pg_attribute AS attributes
-  JOIN information_schema.tables t ON CAST(t.table_id AS BIGINT) = attributes.attrelid
-  JOIN information_schema.columns c ON c.table_schema = t.table_schema
-    AND c.table_name = t.table_name AND c.column_name = attributes.attname
-WHERE c.column_default IS NOT NULL;
+SELECT table_oid * 65536 + place AS oid, table_oid AS adrelid, CAST(place AS SMALLINT) AS adnum,
+  column_default AS adbin
+FROM information_schema.terrane_remarks WHERE column_default IS NOT NULL;
 
 CREATE VIEW pg_catalog.pg_description AS
-SELECT CAST(t.table_id AS BIGINT) AS objoid, CAST(1259 AS BIGINT) AS classoid,
-  CAST(c.ordinal_position AS INTEGER) AS objsubid, c.column_comment AS description
-FROM information_schema.columns c
-  JOIN information_schema.tables t USING (table_schema, table_name)
-WHERE c.column_comment IS NOT NULL
-UNION ALL SELECT CAST(table_id AS BIGINT), 1259, 0, table_comment
-FROM information_schema.tables WHERE table_comment IS NOT NULL;
+SELECT table_oid AS objoid, CAST(1259 AS BIGINT) AS classoid, CAST(place AS INTEGER) AS objsubid,
+  description
+FROM information_schema.terrane_remarks WHERE description IS NOT NULL;
 
 CREATE VIEW pg_catalog.pg_index AS
-SELECT key_oid AS indexrelid, table_oid AS indrelid, CAST(len(names) AS SMALLINT) AS indnatts,
-  CAST(len(names) AS SMALLINT) AS indnkeyatts, true AS indisunique, false AS indnullsnotdistinct,
+SELECT key_oid AS indexrelid, table_oid AS indrelid, CAST(len(positions) AS SMALLINT) AS indnatts,
+  CAST(len(positions) AS SMALLINT) AS indnkeyatts, true AS indisunique, false AS indnullsnotdistinct,
   true AS indisprimary, false AS indisexclusion, true AS indimmediate, false AS indisclustered,
   true AS indisvalid, false AS indcheckxmin, true AS indisready, true AS indislive,
   false AS indisreplident, positions AS indkey,

@@ -11,7 +11,7 @@ public final class JoinTree {
     private JoinTree() {}
 
     /// The type of a join that does nothing but pair rows by a condition; empty for any other.
-    static String plainType(RelationNode join) {
+    public static String plainType(RelationNode join) {
         boolean isPlain =
                 join.node().path("ref_type").asString("REGULAR").matches("REGULAR|CROSS|ASOF")
                         && Stream.of("alias", "sample", "column_name_alias")
