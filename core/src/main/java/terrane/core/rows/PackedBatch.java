@@ -518,39 +518,56 @@ public final class PackedBatch {
     /// faster than to read all.
     ///
     /// @param rows ascending
-    /// @return empty if this field must be read whole
+    /// @return empty if it has nulls; see [Field#withoutNulls]
     public Optional<ColumnValues> values(Field field, int[] rows) {
         if (field.validity().isPresent()) {
             return Optional.empty();
         }
         var type = field.type();
-        if (field.encoding() == INTEGERS) {
-            long[] values = new long[rows.length];
-            PackedIntegers.read(bytes, field.at(), end, rowCount, rows, values);
-            return Optional.of(
-                    new ColumnValues.Longs(field.columnId(), type, Optional.empty(), values));
-        }
-        if (field.encoding() == DECIMALS) {
-            long[] digits = new long[rows.length];
-            PackedIntegers.read(bytes, field.at(), end, rowCount, rows, digits);
-            double[] values = new double[rows.length];
-            readDecimals(field, digits, rows.length, values, 0);
-            return Optional.of(
-                    new ColumnValues.Doubles(field.columnId(), type, Optional.empty(), values));
-        }
+        return Optional.of(
+                switch (type.physical()) {
+                    case LONG ->
+                            new ColumnValues.Longs(
+                                    field.columnId(),
+                                    type,
+                                    Optional.empty(),
+                                    integers(field, field.at(), rows));
+                    case DOUBLE ->
+                            new ColumnValues.Doubles(
+                                    field.columnId(), type, Optional.empty(), doubles(field, rows));
+                    case BYTES -> texts(field, rows);
+                });
+    }
+
+    private long[] integers(Field field, int at, int[] rows) {
+        long[] values = new long[rows.length];
+        PackedIntegers.read(bytes, at, end, field.storedCount(), rows, values);
+        return values;
+    }
+
+    private double[] doubles(Field field, int[] rows) {
         if (field.encoding() == SHORT_DOUBLES) {
-            double[] values = ShortDoubles.read(bytes, headsAt(field), rowCount, rows);
-            return Optional.of(
-                    new ColumnValues.Doubles(field.columnId(), type, Optional.empty(), values));
+            return ShortDoubles.read(bytes, headsAt(field), field.storedCount(), rows);
         }
-        return field.encoding() == TEXTS ? Optional.of(texts(field, rows)) : Optional.empty();
+        double[] values = new double[rows.length];
+        if (field.encoding() == DECIMALS) {
+            readDecimals(field, integers(field, field.at(), rows), rows.length, values, 0);
+            return values;
+        }
+        for (int i = 0; i < rows.length; i++) {
+            if (field.encoding() == FLOATS) {
+                new ByteReader(bytes, field.at() + 4 * rows[i], 4).floats(1, values, i);
+            } else {
+                new ByteReader(bytes, field.at() + 8 * rows[i], 8).doubles(1, values, i);
+            }
+        }
+        return values;
     }
 
     private ColumnValues texts(Field field, int[] rows) {
         var in = new ByteReader(bytes, field.at(), end - field.at());
         int[] starts = findTexts(in);
-        long[] read = new long[rows.length];
-        PackedIntegers.read(bytes, in.position(), end, rowCount, rows, read);
+        long[] read = integers(field, in.position(), rows);
         int[] codes = codes(read, rows.length, 0, starts.length - 1);
         byte[][] all = new byte[starts.length][];
         byte[][] values = new byte[rows.length][];

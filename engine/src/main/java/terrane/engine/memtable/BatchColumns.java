@@ -12,6 +12,7 @@ import terrane.core.rows.Validity;
 import terrane.core.tags.ValueList;
 import terrane.engine.index.UsedCodes;
 import terrane.engine.mask.Masks;
+import terrane.engine.merge.PlacedColumn;
 
 import java.util.Arrays;
 import java.util.Optional;
@@ -114,12 +115,47 @@ public final class BatchColumns {
             return column(column);
         }
         if (rows.length < packed.rowCount() / FEW_ROWS) {
-            var few = packed.field(column.id()).flatMap(field -> packed.values(field, rows));
+            var few =
+                    packed.field(column.id())
+                            .map(field ->
+                                    packed.values(field, rows)
+                                            .orElseGet(() -> withNulls(field, rows)));
             if (few.isPresent()) {
                 return few;
             }
         }
         return column(column).map(values -> RowBatchSplitter.select(values, rows));
+    }
+
+    /// One native histogram in a record is enough to give its floats a null.
+    private ColumnValues withNulls(PackedBatch.Field field, int[] rows) {
+        long[] validity = field.validity().orElseThrow();
+        int[] stored = new int[rows.length];
+        int[] places = new int[rows.length];
+        int count = 0;
+        int word = 0;
+        int before = 0;
+        for (int i = 0; i < rows.length; i++) {
+            for (; word < rows[i] >> 6; word++) {
+                before += Long.bitCount(validity[word]);
+            }
+            stored[count] = before + Long.bitCount(validity[word] & ((1L << rows[i]) - 1));
+            places[count] = i;
+            count += (int) ((validity[word] >>> rows[i]) & 1);
+        }
+        if (count == 0) {
+            return ColumnValues.nulls(field.columnId(), field.type(), rows.length);
+        }
+        var present =
+                packed.values(field.withoutNulls(), Arrays.copyOf(stored, count)).orElseThrow();
+        if (count == rows.length) {
+            return present;
+        }
+        var placed =
+                new PlacedColumn(
+                        field.columnId(), field.type(), rows.length, /* areShared= */ true);
+        placed.scatter(present, Arrays.copyOf(places, count));
+        return placed.values();
     }
 
     public long[] times() {
