@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import terrane.core.rows.ColumnValues;
 import terrane.core.table.Column;
+import terrane.engine.group.DeferredRows;
 import terrane.engine.memtable.SeriesTable;
 import terrane.engine.page.TimePage;
 import terrane.engine.page.ValuePage;
@@ -19,6 +20,7 @@ import java.util.List;
 /// At most [RowBlock#ROWS_MAX] rows in one page of a sorted source: of one series, unless the
 /// [PieceWorker] joins several. It moves on, and copies only what is asked for.
 final class PageRun implements SeriesRun {
+    private final SortedSource.Opening opening;
     private final SortedSource source;
     private final SeriesTable.View series;
     private final SourcePages pages;
@@ -29,7 +31,8 @@ final class PageRun implements SeriesRun {
     private int count;
 
     /// @param columns as in a [SeriesRequest]
-    PageRun(SortedSource source, List<Column> columns) {
+    PageRun(SortedSource.Opening opening, SortedSource source, List<Column> columns) {
+        this.opening = opening;
         this.source = source;
         this.series = source.series();
         this.pages = new SourcePages(source, columns);
@@ -63,6 +66,11 @@ final class PageRun implements SeriesRun {
     @Override
     public int firstRow() {
         return firstRow;
+    }
+
+    /// By which a row can be read after this source is closed.
+    DeferredRows.RowAddress address(int place) {
+        return new DeferredRows.RowAddress(opening, number, firstRow + place);
     }
 
     SortedSource source() {

@@ -47,5 +47,5 @@ interface PieceOutput {
         return 0;
     }
 
-    PieceWorker.Found result();
+    PieceWorker.Found result() throws IOException;
 }

@@ -17,6 +17,7 @@ import terrane.engine.filter.PageFilterBuilder;
 import terrane.engine.flat.FlatFilter;
 import terrane.engine.flat.FlatPart;
 import terrane.engine.flat.FlatRequest;
+import terrane.engine.group.DeferredRows;
 import terrane.engine.group.SeriesStretches;
 import terrane.engine.mask.Masks;
 import terrane.engine.memtable.SeriesTable;
@@ -164,12 +165,19 @@ public final class PieceWorker {
             case Shape.Grouped shape ->
                     new GroupOutput(
                             shape, request.rows().limit(), compiler, rows, rowBytes(columns));
-            case Shape.TopOfGroups shape -> new TopOutput(shape, compiler, rows, rowBytes(columns));
+            case Shape.TopOfGroups shape ->
+                    new TopOutput(
+                            shape,
+                            compiler,
+                            rows,
+                            new DeferredRows(series.columns()),
+                            rowBytes(columns));
             case Shape.Top shape ->
                     new TopOutput(
                             new Shape.TopOfGroups(List.of(), shape),
                             compiler,
                             rows,
+                            new DeferredRows(series.columns()),
                             rowBytes(columns));
             case Shape.Filtered _ ->
                     new FilteredOutput(
@@ -273,9 +281,16 @@ public final class PieceWorker {
     ///
     /// @param numbers of series
     /// @param hidden are left out
-    public void read(SortedSource source, int[] numbers, TimeRange times, RowRanges hidden)
+    public void read(SortedSource.Opening opening, int[] numbers, TimeRange times, RowRanges hidden)
             throws IOException {
-        var run = new PageRun(source, series.columns());
+        try (var source = opening.open()) {
+            read(new PageRun(opening, source, series.columns()), numbers, times, hidden);
+        }
+    }
+
+    private void read(PageRun run, int[] numbers, TimeRange times, RowRanges hidden)
+            throws IOException {
+        var source = run.source();
         boolean joinsSeries = canJoinSeries && times.equals(TimeRange.ALL);
         int next = 0;
         while (next < numbers.length) {
@@ -344,7 +359,7 @@ public final class PieceWorker {
         try (var source = part.source().get()) {
             int end = part.endIn(source);
             if (wants(source.series(), 0)) {
-                var run = new PageRun(source, series.columns());
+                var run = new PageRun(part.opening(), source, series.columns());
                 readForward(run, 0, skip(source, part.from(), end), end, TimeRange.ALL);
             }
         }
@@ -473,7 +488,7 @@ public final class PieceWorker {
         return rowsRead;
     }
 
-    public Found result() {
+    public Found result() throws IOException {
         return output.result();
     }
 }

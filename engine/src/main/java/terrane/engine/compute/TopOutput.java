@@ -7,7 +7,9 @@ import terrane.core.scan.PieceRequest;
 import terrane.core.scan.PieceRequest.SortKey;
 import terrane.core.scan.RowExpr;
 import terrane.core.scan.TimeRange;
+import terrane.engine.group.DeferredRows;
 import terrane.engine.series.RowCollector;
+import terrane.engine.series.SeriesRun;
 import terrane.engine.statistics.RowGroup;
 import terrane.engine.statistics.RowGroupMemo;
 import terrane.engine.statistics.ValueRange;
@@ -22,11 +24,14 @@ import java.util.PriorityQueue;
 
 /// Keeps the first rows of an order, of each group of series, times and values of fields. The last
 /// of them is a threshold: a block whose bounds cannot beat it is not read, and the other columns
-/// are read only for rows that have beaten it.
+/// are read only for the rows that are left at the end. Merged rows are read when they beat it.
 final class TopOutput implements PieceOutput {
     private static final byte[] NO_TEXT = new byte[0];
 
     private static final int CANDIDATE_BYTES = 256;
+
+    /// With room for beaten rows.
+    private static final long TEXT_BYTES_HELD_MAX = PieceWorker.TEXT_BYTES_MAX * 5 / 4;
 
     private final List<Key> keys;
     private final int limit;
@@ -36,6 +41,7 @@ final class TopOutput implements PieceOutput {
     private final long keptMax;
 
     private final RowCollector rows;
+    private final DeferredRows deferred;
     private final int timeId;
 
     /// Whether later rows of a run tend to be the better ones.
@@ -126,6 +132,9 @@ final class TopOutput implements PieceOutput {
         /// In its block at first, and then in the collector; -1 once it is beaten.
         int row;
 
+        /// Present while its columns are not in the collector.
+        DeferredRows.@Nullable RowAddress address;
+
         Candidate(int keyCount) {
             ranks = new int[keyCount];
             numbers = new long[keyCount];
@@ -138,6 +147,7 @@ final class TopOutput implements PieceOutput {
             PieceRequest.Shape.TopOfGroups grouped,
             ExprCompiler compiler,
             RowCollector rows,
+            DeferredRows deferred,
             int rowBytes) {
         var shape = grouped.top();
         long groupsMax =
@@ -159,6 +169,7 @@ final class TopOutput implements PieceOutput {
         this.ties = shape.ties();
         this.keptMax = PieceWorker.BYTES_MAX / (2L * rowBytes + CANDIDATE_BYTES);
         this.rows = rows;
+        this.deferred = deferred;
         this.timeId = compiler.timeId();
         this.isBackward = shape.keys().stream().anyMatch(key -> isTime(key) && key.isDescending());
         this.isNewestFirst =
@@ -478,7 +489,7 @@ final class TopOutput implements PieceOutput {
         return texts.isNull(at) ? null : texts.dictionary()[texts.codes()[at]];
     }
 
-    /// Reads the columns of the block's rows that are still among the best.
+    /// Keeps the block's rows that are still among the best.
     private void collect(RowBlock block) throws IOException {
         if (entered.isEmpty()) {
             return;
@@ -486,7 +497,9 @@ final class TopOutput implements PieceOutput {
         int[] places = new int[entered.size()];
         int count = 0;
         for (var candidate : entered) {
-            if (candidate.row >= 0) {
+            if (candidate.row >= 0 && block.run() instanceof PageRun run) {
+                candidate.address = run.address(block.from() + candidate.row);
+            } else if (candidate.row >= 0) {
                 places[count] = block.from() + candidate.row;
                 candidate.row = rows.count() + count++;
             }
@@ -496,31 +509,53 @@ final class TopOutput implements PieceOutput {
             rows.add(block.run(), places, count);
         }
         if (rows.count() > 2 * keptCount + RowBlock.ROWS_MAX
-                || rows.textBytes() > PieceWorker.TEXT_BYTES_MAX * 5 / 4) {
-            forgetBeaten();
-            if (rows.textBytes() > PieceWorker.TEXT_BYTES_MAX) {
-                throw PieceWorker.tooLarge("long texts");
-            }
+                || rows.textBytes() > TEXT_BYTES_HELD_MAX) {
+            keepOnly(kept(true));
+            checkTexts(PieceWorker.TEXT_BYTES_MAX);
         }
     }
 
-    private void forgetBeaten() {
-        int[] order = new int[keptCount];
-        int count = 0;
+    private void checkTexts(long bytesMax) {
+        if (rows.textBytes() > bytesMax) {
+            throw PieceWorker.tooLarge("long texts");
+        }
+    }
+
+    /// The best rows that are in the collector, or those that are not.
+    private List<Candidate> kept(boolean areCollected) {
+        var kept = new ArrayList<Candidate>();
         for (var heap : heaps) {
             for (var first : heap.queue) {
                 for (var candidate = first; candidate != null; candidate = candidate.equal) {
-                    order[count] = candidate.row;
-                    candidate.row = count++;
+                    kept.add(candidate);
                 }
             }
+        }
+        kept.removeIf(candidate -> (candidate.address == null) != areCollected);
+        return kept;
+    }
+
+    private void keepOnly(List<Candidate> collected) {
+        int[] order = new int[collected.size()];
+        for (int i = 0; i < order.length; i++) {
+            order[i] = collected.get(i).row;
+            collected.get(i).row = i;
         }
         rows.keep(order);
     }
 
+    private void take(SeriesRun run, int[] places, int count) throws IOException {
+        PieceWorker.checkInterrupt();
+        rows.add(run, places, count);
+        checkTexts(TEXT_BYTES_HELD_MAX);
+    }
+
     @Override
-    public PieceWorker.Found result() {
-        forgetBeaten();
+    public PieceWorker.Found result() throws IOException {
+        keepOnly(kept(true));
+        deferred.read(
+                kept(false).stream().map(each -> Objects.requireNonNull(each.address)).toList(),
+                this::take);
         return new PieceWorker.Found(rows.count(), rows.values());
     }
 

@@ -33,4 +33,16 @@ public record FlatPart(
     public int endIn(SortedSource opened) {
         return Math.min(to, opened.endRow(0));
     }
+
+    /// Equal for the parts of one source.
+    public SortedSource.Opening opening() {
+        return new FlatOpening(source);
+    }
+
+    private record FlatOpening(Supplier<SortedSource> source) implements SortedSource.Opening {
+        @Override
+        public SortedSource open() {
+            return source.get();
+        }
+    }
 }

@@ -21,6 +21,7 @@ import terrane.engine.series.MemtableRows;
 import terrane.engine.series.SeriesRequest;
 import terrane.engine.series.SeriesSelector;
 import terrane.engine.series.SeriesSlice;
+import terrane.engine.series.SortedSource;
 import terrane.engine.series.WantedSeries;
 import terrane.engine.version.HiddenRows;
 
@@ -28,6 +29,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -111,12 +113,12 @@ final class FlatPlanner {
         var footer = files.footer(file.name(), path);
         var index = DataFileIndex.flat(footer);
         int timeId = schema.timeIndex().id();
+        Supplier<SortedSource> source =
+                () -> new DataFileRows(file.name(), path, index, timeId, files.pages());
         return IntStream.range(0, footer.groupCount())
                 .mapToObj(group ->
                         new FlatPart(
-                                () ->
-                                        new DataFileRows(
-                                                file.name(), path, index, timeId, files.pages()),
+                                source,
                                 footer.groupStart(group),
                                 footer.groupEnd(group),
                                 narrowing(times, file.times()),

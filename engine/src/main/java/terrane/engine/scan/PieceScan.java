@@ -35,6 +35,7 @@ import terrane.engine.series.SeriesRequest;
 import terrane.engine.series.SeriesSelector;
 import terrane.engine.series.SeriesSlice;
 import terrane.engine.series.SliceReader;
+import terrane.engine.series.SortedSource;
 import terrane.engine.series.WantedSeries;
 import terrane.engine.statistics.ExprRanges;
 import terrane.engine.statistics.RowGroup;
@@ -493,12 +494,12 @@ final class PieceScan {
             tasks.add(
                     new Task(
                             own,
-                            worker -> {
-                                try (var rows = part.rows(region.schema(), files.pages())) {
+                            worker ->
                                     worker.read(
-                                            rows, numbers, range, leftOut.orElse(RowRanges.NONE));
-                                }
-                            }));
+                                            () -> part.rows(region.schema(), files.pages()),
+                                            numbers,
+                                            range,
+                                            leftOut.orElse(RowRanges.NONE))));
         }
     }
 
@@ -513,6 +514,14 @@ final class PieceScan {
         var kept =
                 Optional.of(index)
                         .filter(_ -> index.series().count() < DataFileIndexCache.MANY_SERIES);
+        SortedSource.Opening source =
+                () ->
+                        new DataFileRows(
+                                file.file().name(),
+                                file.path(),
+                                kept.isPresent() ? kept.get() : index(file),
+                                timeId,
+                                files.pages());
         int from = 0;
         while (from < numbers.length) {
             int to = countTask(index, numbers, from);
@@ -525,17 +534,7 @@ final class PieceScan {
                                     index.index().firstRow(some[0]),
                                     index.index().endRow(some[some.length - 1])),
                             false,
-                            worker -> {
-                                try (var source =
-                                        new DataFileRows(
-                                                file.file().name(),
-                                                file.path(),
-                                                kept.isPresent() ? kept.get() : index(file),
-                                                timeId,
-                                                files.pages())) {
-                                    worker.read(source, some, range, leftOut);
-                                }
-                            }));
+                            worker -> worker.read(source, some, range, leftOut)));
             from = to;
         }
     }

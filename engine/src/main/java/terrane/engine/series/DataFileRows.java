@@ -24,7 +24,9 @@ import terrane.engine.text.FileTexts;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /// The rows of a data file. Opens it only if the cache lacks a page.
@@ -208,6 +210,24 @@ public final class DataFileRows implements SortedSource {
             pageEnd = index.footer().pageEnd(timeId, row);
         }
         return pageEnd;
+    }
+
+    @Override
+    public void prefetch(List<Column> columns, int[] rows) throws IOException {
+        if (!RangeReader.Served.has(path)) {
+            return;
+        }
+        var extents = new ArrayList<ParquetFooter.Extent>();
+        for (var column : columns) {
+            int end = hasColumn(column.id()) ? 0 : Integer.MAX_VALUE;
+            for (int row : rows) {
+                if (row >= end) {
+                    extents.addAll(index.footer().extents(column.id(), row, row + 1));
+                    end = index.footer().pageEnd(column.id(), row);
+                }
+            }
+        }
+        file().prefetch(extents);
     }
 
     @Override

@@ -13,10 +13,16 @@ import terrane.engine.text.FileTexts;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.util.List;
 
 /// Rows sorted by series and time, of a data file or of a part of a memtable. Each thread needs its
 /// own; all share the [ScanCache].
 public interface SortedSource extends PagedRows, Closeable {
+    /// Opens the same rows each time, with the same numbers of series.
+    interface Opening {
+        SortedSource open() throws IOException;
+    }
+
     SeriesTable.View series();
 
     int firstRow(int series);
@@ -59,6 +65,11 @@ public interface SortedSource extends PagedRows, Closeable {
     ///
     /// @param column one of texts that the source [has][#hasColumn]
     ColumnValues.Bytes texts(Column column, int from, int to) throws IOException;
+
+    /// Says that some rows will be read, so that they can come from shared storage together.
+    ///
+    /// @param rows ascending
+    default void prefetch(List<Column> columns, int[] rows) throws IOException {}
 
     /// Null if nothing is known of the rows before they are decoded.
     default @Nullable RowGroup rowGroup(int row) {

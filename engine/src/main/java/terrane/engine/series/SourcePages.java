@@ -160,7 +160,12 @@ public final class SourcePages {
 
     /// Some rows of one page of a flat source.
     public SeriesRun flatRun(int from, int to) {
-        return new Stretch(this, source.series(), 0, from, to - from);
+        return run(0, from, to);
+    }
+
+    /// Some rows of one series in one page.
+    public SeriesRun run(int number, int from, int to) {
+        return new Stretch(this, source.series(), number, from, to - from);
     }
 
     public int columnCount() {

@@ -25,6 +25,7 @@ import terrane.core.WalOffset;
 import terrane.core.partition.PartitionExpr.Operator;
 import terrane.core.scan.PieceRequest;
 import terrane.core.scan.Predicate;
+import terrane.core.scan.RowExpr;
 import terrane.core.scan.RowRequest;
 import terrane.core.scan.RowRequest.Selection;
 import terrane.core.scan.ScanRequest;
@@ -144,6 +145,19 @@ class ColdScanTest {
 
         assertThat(cost.lateRequests()).isLessThan(16);
         assertThat(cost.percent()).isLessThan(102);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void firstRowsByAFieldNeedOtherColumnsOnlyWhereTheyLie(boolean isFlat) throws Exception {
+        var key = new PieceRequest.SortKey(new RowExpr.Stored(NOISE), true, false);
+        var piece =
+                new PieceRequest(rows(ALL), List.of(), new PieceRequest.Shape.Top(List.of(key), 1));
+        var table = isFlat ? devices : logs;
+
+        var cost = table.costOfFirst(piece, CACHE_BYTES);
+
+        assertThat(cost.percent()).isLessThan(30);
     }
 
     @Test

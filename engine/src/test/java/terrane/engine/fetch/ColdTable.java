@@ -34,11 +34,13 @@ import terrane.engine.storage.StoreTraffic;
 import terrane.engine.storage.Transfers;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
@@ -252,6 +254,29 @@ final class ColdTable implements AutoCloseable {
 
     Cost cost(PieceRequest piece, long cacheBytes) throws Exception {
         return cost(WantedRows.of(piece, SCHEMA), cacheBytes, scan(piece));
+    }
+
+    /// For the first row by the greatest [#NOISE]. Each thread sends its own, so only the best
+    /// counts.
+    Cost costOfFirst(PieceRequest piece, long cacheBytes) throws Exception {
+        Comparator<ScanPart> byNoise = Comparator.comparingLong(this::noiseOf);
+        return cost(
+                WantedRows.of(piece, SCHEMA),
+                cacheBytes,
+                region ->
+                        engine.compute(piece, region).stream()
+                                .filter(part -> part.rowCount() > 0)
+                                .max(byNoise)
+                                .stream()
+                                .toList());
+    }
+
+    private long noiseOf(ScanPart part) {
+        try {
+            return (Long) ScanRows.of(part, allocator).getFirst().get(ALL.indexOf(NOISE));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private Cost cost(WantedRows wanted, long cacheBytes, Scan scan) throws Exception {

@@ -171,7 +171,7 @@ final class RandomCatalogQuery {
                     case 3 ->
                             oneOf(
                                     "? = 'other';? = current_schema();upper(?) like 'PUB%';? is"
-                                        + " distinct from 'other'");
+                                            + " distinct from 'other'");
                     default -> oneOf("? > 0;? is null");
                 };
         return form.replace("?", column.text).replace("#", pick(SmallCatalog.NAMES));

@@ -86,7 +86,7 @@ class TableChooserTest {
         var plan =
                 catalog.plan(
                         "select relname, relnatts from pg_class where relkind = 'r' and relname ~"
-                            + " '^(node|up)' and pg_table_is_visible(oid)");
+                                + " '^(node|up)' and pg_table_is_visible(oid)");
 
         assertThat(catalog.rows(plan))
                 .containsExactly("[node_load1, 3]", "[nodexload1, 3]", "[up, 4]");
