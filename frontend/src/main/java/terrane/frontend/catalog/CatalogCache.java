@@ -269,8 +269,8 @@ public final class CatalogCache implements TableLookup, AutoCloseable {
     }
 
     @Override
-    public Stream<CatalogObject.LogicalTable> logicalIn(String schema) {
-        return locked(known -> known.logicalIn(schema));
+    public Stream<CatalogObject.LogicalTable> logicalIn(String schema, List<String> prefixes) {
+        return locked(known -> known.logicalIn(schema, prefixes));
     }
 
     @Override

@@ -102,14 +102,11 @@ final class CatalogView {
     Stream<CatalogObject> objectsIn(String schema) {
         var others =
                 objects.values().stream().filter(each -> each.key().name().schema().equals(schema));
-        return Stream.concat(others.toList().stream(), logicalIn(schema));
+        return Stream.concat(others.toList().stream(), logicalIn(schema, List.of("")));
     }
 
-    Stream<CatalogObject.LogicalTable> logicalIn(String schema) {
-        return logicalTables
-                .changedSince(-1, Optional.of(TableName.of(schema, "")))
-                .takeWhile(entry -> entry.group().schema().equals(schema))
-                .map(LogicalEntry::toTable);
+    Stream<CatalogObject.LogicalTable> logicalIn(String schema, List<String> prefixes) {
+        return logicalTables.startingWith(schema, prefixes).map(LogicalEntry::toTable);
     }
 
     /// The same one until a logical table or the name of a view changes.

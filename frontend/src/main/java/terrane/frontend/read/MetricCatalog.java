@@ -1,8 +1,6 @@
 package terrane.frontend.read;
 
-import terrane.core.ErrorCode;
 import terrane.core.TableId;
-import terrane.core.TerraneException;
 import terrane.core.catalog.CatalogObject;
 import terrane.core.catalog.ObjectKey;
 import terrane.core.scan.Predicate;
@@ -14,6 +12,7 @@ import terrane.core.table.MetricTables;
 import terrane.core.table.Table;
 import terrane.core.table.TableName;
 import terrane.frontend.catalog.CatalogCache;
+import terrane.frontend.read.fanout.MetricPortions;
 import terrane.query.plan.TableLookup;
 import terrane.query.promql.Fragment;
 import terrane.query.promql.LabelMatcher;
@@ -23,6 +22,7 @@ import terrane.query.promql.select.LabelRegex;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,10 +41,6 @@ public record MetricCatalog(TableLookup tables, String schema) {
     static final String FIELD = "__field__";
 
     private static final Set<String> DATABASE = Set.of("__schema__", "__database__");
-
-    /// A request has the data id of each metric twice and its name once, and a message has 8 MiB.
-    /// These are about 70,000 metrics.
-    private static final int NAME_BYTES_MAX = 7_900 << 10;
 
     /// Rows of one table that has regions.
     ///
@@ -85,32 +81,26 @@ public record MetricCatalog(TableLookup tables, String schema) {
                 .filter(table -> !table.isPhysical());
     }
 
-    /// The logical tables that may have series of a selector. Names that begin with `__` are
-    /// Terrane's own, and must be written out.
-    ///
-    /// @throws TerraneException.Rejected if they are too many for one request to a datanode
-    public List<CatalogObject.LogicalTable> logical(List<LabelMatcher> matchers) {
-        if (name(matchers).isPresent()) {
-            return candidates(matchers).toList();
-        }
-        var found = new ArrayList<CatalogObject.LogicalTable>();
-        long bytes = 0;
-        for (var left = candidates(matchers).iterator(); left.hasNext(); ) {
-            var table = left.next();
-            found.add(table);
-            bytes += 2L * table.dataId().length() + table.name().table().length() + 4;
-            if (bytes > NAME_BYTES_MAX) {
-                throw TerraneException.rejected(
-                        ErrorCode.TOO_LARGE,
-                        "a selector matches too many metrics; name one, or some as in"
-                                + " {__name__=~\"node_.*\"}: metrics_max=%d",
-                        found.size() - 1);
-            }
-        }
-        return found;
+    /// The [#candidates] in portions that each fit into one request to a datanode. A portion is
+    /// made when it is asked for.
+    public Iterator<List<CatalogObject.LogicalTable>> portions(List<LabelMatcher> matchers) {
+        return name(matchers).isPresent()
+                ? List.of(candidates(matchers).toList()).iterator()
+                : new MetricPortions(candidates(matchers).iterator());
     }
 
-    /// As [#logical], however many they are.
+    /// The name of each metric of a selector begins with one of these.
+    private static List<String> prefixes(List<LabelMatcher> matchers) {
+        return matchers.stream()
+                .filter(each ->
+                        each.name().equals(Labels.NAME) && each.isRegex() && !each.isNegated())
+                .map(each -> new LabelRegex(each.value()).prefixes())
+                .findFirst()
+                .orElse(List.of(""));
+    }
+
+    /// The logical tables that may have series of a selector. Names that begin with `__` are
+    /// Terrane's own, and must be written out.
     public Stream<CatalogObject.LogicalTable> candidates(List<LabelMatcher> matchers) {
         var database = value(matchers, DATABASE).orElse(schema);
         var candidates =
@@ -121,7 +111,7 @@ public record MetricCatalog(TableLookup tables, String schema) {
                                         .stream()
                                         .map(CatalogObject.LogicalTable.class::cast))
                         .orElseGet(() ->
-                                tables.logicalIn(database)
+                                tables.logicalIn(database, prefixes(matchers))
                                         .filter(each -> !each.name().table().startsWith("__")));
         for (var matcher : onLabels(matchers)) {
             if (matcher.name().equals(Labels.NAME)) {
@@ -172,15 +162,14 @@ public record MetricCatalog(TableLookup tables, String schema) {
                 .toList();
     }
 
-    /// @param cache has the physical tables, which a client needs no privilege for
-    List<Target> targets(List<LabelMatcher> matchers, CatalogCache cache) {
-        var ordinary = namesLogical(matchers) ? Optional.<Table>empty() : named(matchers);
-        if (ordinary.isPresent()) {
-            return targets(ordinary.get(), matchers);
-        }
-        return targets(logical(matchers), matchers, cache);
+    /// Those of a selector that names a table which is not logical.
+    Optional<List<Target>> ordinaryTargets(List<LabelMatcher> matchers) {
+        return namesLogical(matchers)
+                ? Optional.empty()
+                : named(matchers).map(table -> targets(table, matchers));
     }
 
+    /// @param cache has the physical tables, which a client needs no privilege for
     static List<Target> targets(
             List<CatalogObject.LogicalTable> logical,
             List<LabelMatcher> matchers,

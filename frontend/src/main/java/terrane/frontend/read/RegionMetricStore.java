@@ -28,7 +28,10 @@ import terrane.wire.message.RegionRequest;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
@@ -48,6 +51,10 @@ public final class RegionMetricStore implements MetricStore {
     private final SelectRunner.Sources sources;
     private final long deadlineNanos;
     private final MetricCatalog catalog;
+
+    /// By selector, whether one of its metrics has some. To find out may take a million steps.
+    private final Map<List<LabelMatcher>, Boolean> histograms = new ConcurrentHashMap<>();
+
     private boolean isRefreshed;
 
     RegionMetricStore(SelectRunner runner, SelectRunner.Sources sources, Session session) {
@@ -74,10 +81,29 @@ public final class RegionMetricStore implements MetricStore {
         }
     }
 
-    List<RegionRead> plan(List<LabelMatcher> matchers, Fragment.Task task)
+    /// The requests of a selector, in rounds: one, unless it matches very many metrics.
+    Iterator<List<RegionRead>> plan(List<LabelMatcher> matchers, Fragment.Task task)
             throws InterruptedException {
         refreshIfUnknown(matchers);
-        return plan(catalog.targets(matchers, sources.cache()), matchers, task);
+        var ordinary = catalog.ordinaryTargets(matchers);
+        if (ordinary.isPresent()) {
+            return List.of(plan(ordinary.get(), matchers, task)).iterator();
+        }
+        var portions = catalog.portions(matchers);
+        return new Iterator<>() {
+            @Override
+            public boolean hasNext() {
+                return portions.hasNext();
+            }
+
+            @Override
+            public List<RegionRead> next() {
+                return plan(
+                        MetricCatalog.targets(portions.next(), matchers, sources.cache()),
+                        matchers,
+                        task);
+            }
+        };
     }
 
     private List<RegionRead> plan(
@@ -120,11 +146,12 @@ public final class RegionMetricStore implements MetricStore {
     }
 
     private boolean hasHistograms(List<LabelMatcher> matchers) {
-        return hasLabel(matchers, MetricTables.HISTOGRAM);
+        return histograms.computeIfAbsent(
+                matchers, _ -> hasLabel(matchers, MetricTables.HISTOGRAM));
     }
 
     private boolean hasLabel(List<LabelMatcher> matchers, String label) {
-        return catalog.logical(matchers).stream().anyMatch(each -> each.labels().contains(label));
+        return catalog.candidates(matchers).anyMatch(each -> each.labels().contains(label));
     }
 
     /// The buckets of a classic histogram are series, which may lie in several regions.
@@ -193,16 +220,27 @@ public final class RegionMetricStore implements MetricStore {
     private List<RawSeries> readOnce(
             List<LabelMatcher> matchers, Fragment.Task task, QueryMemory memory)
             throws InterruptedException {
-        var reads = plan(matchers, task);
-        if (reads.size() == 1) {
+        var rounds = plan(matchers, task);
+        var reads = rounds.hasNext() ? rounds.next() : List.<RegionRead>of();
+        if (reads.size() == 1 && !rounds.hasNext()) {
             return read(reads.getFirst(), memory);
         }
         if (task.needsSamples()
                 && catalog.named(matchers).filter(RegionMetricStore::splitsSeries).isPresent()) {
-            var samples = read(plan(matchers, new Fragment.Samples(task.times())), memory);
+            var samples = read(plan(matchers, new Fragment.Samples(task.times())).next(), memory);
             return FragmentRun.over(samples, task, memory);
         }
-        return read(reads, memory);
+        var all = new ArrayList<>(read(reads, memory));
+        while (rounds.hasNext() && !isEnough(all, task)) {
+            all.addAll(read(rounds.next(), memory));
+        }
+        return all;
+    }
+
+    private static boolean isEnough(List<RawSeries> found, Fragment.Task task) {
+        return task instanceof Fragment.Listing listing
+                && found.size() >= listing.limit()
+                && found.stream().map(RawSeries::labels).distinct().count() >= listing.limit();
     }
 
     /// Counts the series of the logical tables that a selector matches, however many these are.

@@ -218,8 +218,9 @@ record TqlColumns(MetricCatalog catalog) {
         if (MetricCatalog.name(matchers).isEmpty()) {
             return Stream.concat(
                     Stream.of(Labels.NAME),
-                    catalog.logical(matchers).stream()
+                    catalog.candidates(matchers)
                             .flatMap(table -> table.labels().stream())
+                            .distinct()
                             .filter(label -> !label.equals(MetricTables.HISTOGRAM))
                             .sorted());
         }

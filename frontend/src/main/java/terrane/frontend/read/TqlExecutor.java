@@ -189,12 +189,16 @@ public record TqlExecutor(SelectRunner selects, Session session, QueryMemory mem
                 List<LabelMatcher> matchers, Fragment.Task task, QueryMemory held)
                 throws InterruptedException {
             var all = new ArrayList<RawSeries>();
-            for (var read : store.plan(matchers, task)) {
-                long sent = clock.nanos();
-                var series = statement.isAnalyzed() ? store.read(read, held) : List.<RawSeries>of();
-                all.addAll(series);
-                var figures = figures(statement, series.size(), clock.nanos() - sent);
-                lines.add(List.of(describe(read), task.describe() + " of " + matchers + figures));
+            for (var rounds = store.plan(matchers, task); rounds.hasNext(); ) {
+                for (var read : rounds.next()) {
+                    long sent = clock.nanos();
+                    var series =
+                            statement.isAnalyzed() ? store.read(read, held) : List.<RawSeries>of();
+                    all.addAll(series);
+                    var figures = figures(statement, series.size(), clock.nanos() - sent);
+                    lines.add(
+                            List.of(describe(read), task.describe() + " of " + matchers + figures));
+                }
             }
             return all;
         }

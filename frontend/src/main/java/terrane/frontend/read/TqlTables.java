@@ -75,8 +75,8 @@ final class TqlTables implements TableLookup {
     }
 
     @Override
-    public Stream<CatalogObject.LogicalTable> logicalIn(String schema) {
-        return catalog.tables().logicalIn(schema);
+    public Stream<CatalogObject.LogicalTable> logicalIn(String schema, List<String> prefixes) {
+        return catalog.tables().logicalIn(schema, prefixes);
     }
 
     @Override

@@ -80,8 +80,8 @@ public final class ReadableTables implements TableLookup {
     }
 
     @Override
-    public Stream<CatalogObject.LogicalTable> logicalIn(String schema) {
-        return all.logicalIn(schema).filter(each -> mayRead(each.name()));
+    public Stream<CatalogObject.LogicalTable> logicalIn(String schema, List<String> prefixes) {
+        return all.logicalIn(schema, prefixes).filter(each -> mayRead(each.name()));
     }
 
     @Override

@@ -27,13 +27,17 @@ public interface TableLookup {
     default Stream<TableName> names(String schema) {
         return Stream.concat(
                 all().stream().map(Table::name).filter(name -> name.schema().equals(schema)),
-                logicalIn(schema).map(CatalogObject.LogicalTable::name));
+                logicalIn(schema, List.of("")).map(CatalogObject.LogicalTable::name));
     }
 
-    /// Those of one database, in order.
-    default Stream<CatalogObject.LogicalTable> logicalIn(String schema) {
+    /// Those of one database whose names begin with one of some texts, in order.
+    ///
+    /// @param prefixes sorted; none begins with another
+    default Stream<CatalogObject.LogicalTable> logicalIn(String schema, List<String> prefixes) {
         return objects(CatalogObject.LogicalTable.class)
-                .filter(each -> each.name().schema().equals(schema));
+                .filter(each ->
+                        each.name().schema().equals(schema)
+                                && prefixes.stream().anyMatch(each.name().table()::startsWith));
     }
 
     default TableDirectory directory() {

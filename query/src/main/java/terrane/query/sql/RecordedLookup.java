@@ -94,9 +94,9 @@ final class RecordedLookup implements TableLookup {
     }
 
     @Override
-    public Stream<CatalogObject.LogicalTable> logicalIn(String schema) {
+    public Stream<CatalogObject.LogicalTable> logicalIn(String schema, List<String> prefixes) {
         hasListed = true;
-        return tables.logicalIn(schema);
+        return tables.logicalIn(schema, prefixes);
     }
 
     @Override

@@ -88,6 +88,24 @@ public final class LogicalTableMap {
         return changedSince(-1, Optional.empty());
     }
 
+    /// Those of a database whose names begin with one of some texts, in order.
+    ///
+    /// @param prefixes sorted; none begins with another
+    public Stream<LogicalEntry> startingWith(String schema, List<String> prefixes) {
+        var found = new ArrayList<Stream<LogicalEntry>>();
+        for (var prefix : blocks.isEmpty() ? List.<String>of() : prefixes) {
+            Predicate<LogicalEntry> isWanted =
+                    entry ->
+                            entry.group().schema().equals(schema)
+                                    && entry.table().startsWith(prefix);
+            int number = blockOf(TableName.of(schema, prefix));
+            do {
+                found.add(Arrays.stream(blocks.get(number++).entries).filter(isWanted));
+            } while (number < blocks.size() && isWanted.test(blocks.get(number).entries[0]));
+        }
+        return found.stream().flatMap(entries -> entries);
+    }
+
     /// Passes over the blocks without such entries.
     ///
     /// @param after only later names count

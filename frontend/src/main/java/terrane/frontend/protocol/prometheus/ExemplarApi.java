@@ -40,7 +40,9 @@ record ExemplarApi(QueryService queries, CatalogCache cache) {
                 (store, memory) -> {
                     var search = new ExemplarSearch(queries, cache, call.session(), memory);
                     for (var selector : selectors) {
-                        search.add(store.catalog().logical(selector), selector, times);
+                        for (var left = store.catalog().portions(selector); left.hasNext(); ) {
+                            search.add(left.next(), selector, times);
+                        }
                     }
                     PrometheusApi.success(call, List.of(), json -> write(json, search.found()));
                 });

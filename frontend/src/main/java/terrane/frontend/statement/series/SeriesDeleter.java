@@ -57,6 +57,9 @@ public final class SeriesDeleter {
 
     private static final Duration REFRESH_TIMEOUT = Duration.ofSeconds(3);
 
+    /// Of one selector. They are all checked, and kept, before the first is read.
+    private static final int METRICS_MAX = 300_000;
+
     private final StatementExecutor.Catalog catalog;
     private final QueryService queries;
     private final WriteService writes;
@@ -122,7 +125,16 @@ public final class SeriesDeleter {
         }
         var metrics =
                 new MetricCatalog(queries.readable(session), session.schema())
-                        .logical(selector.matchers());
+                        .candidates(selector.matchers())
+                        .limit(METRICS_MAX + 1L)
+                        .toList();
+        if (metrics.size() > METRICS_MAX) {
+            throw TerraneException.rejected(
+                    ErrorCode.TOO_LARGE,
+                    "a selector matches too many metrics; name one, or some as in"
+                        + " {__name__=~\"node_.*\"}: metrics_max=%d",
+                    METRICS_MAX);
+        }
         for (var metric : metrics) {
             if (physical(metric.physical()).schema().mergeMode() == MergeMode.APPEND) {
                 throw TerraneException.rejected(

@@ -89,7 +89,7 @@ public final class LabelRegex {
     }
 
     /// Each accepted value begins with exactly one of these. Sorted.
-    List<String> prefixes() {
+    public List<String> prefixes() {
         var kept = new ArrayList<String>();
         for (var text : starts.texts().stream().sorted().toList()) {
             if (kept.isEmpty() || !text.startsWith(kept.getLast())) {

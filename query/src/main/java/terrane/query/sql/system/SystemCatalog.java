@@ -137,7 +137,7 @@ public final class SystemCatalog {
         String named = parts.length > 1 ? parts[parts.length - 2] : schema;
         var choice =
                 new TableChoice.InDatabases(named::equals)
-                        .and(new TableChoice.WithNames(name::equals));
+                        .and(TableChoice.WithNames.of(List.of(name)));
         return DescribedTable.find(tables, choice)
                 .map(DescribedTable::oid)
                 .findFirst()

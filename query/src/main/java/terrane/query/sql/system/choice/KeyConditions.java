@@ -3,6 +3,7 @@ package terrane.query.sql.system.choice;
 import terrane.core.Quoting;
 import terrane.query.sql.analyze.TableReference;
 import terrane.query.sql.cut.text.TextSearch;
+import terrane.query.sql.system.choice.TableChoice.WithNames;
 import terrane.query.sql.system.choice.ViewMention.KeyColumn;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.Expr.Kind;
@@ -114,18 +115,26 @@ record KeyConditions(KeyScope scope, String database, ToLongFunction<String> oid
     }
 
     /// Whether a backslash escapes depends on the dialect. If not, only names with one can differ.
-    private static Predicate<String> matcher(TextSearch search) {
+    private static WithNames matcher(TextSearch search) {
         var matches =
                 search.patterns().stream()
                         .<Predicate<String>>map(NamePattern::new)
                         .reduce(name -> name.indexOf('\\') >= 0, Predicate::or);
-        return search.lowers() ? inOtherCase(matches, TableReference::lower) : matches;
+        var prefixes = search.patterns().stream().map(KeyConditions::prefix).toList();
+        return search.lowers()
+                ? inOtherCase(matches, TableReference::lower)
+                : new WithNames(
+                        name -> matches.test(name) && prefixes.stream().anyMatch(name::startsWith),
+                        prefixes);
+    }
+
+    private static String prefix(String pattern) {
+        return pattern.replaceFirst("(?s)[%_\\\\].*", "");
     }
 
     /// DuckDB changes the case of some other letters than Java does.
-    private static Predicate<String> inOtherCase(
-            Predicate<String> test, UnaryOperator<String> change) {
-        return name -> test.test(change.apply(name)) || !TextSearch.isAscii(name);
+    private static WithNames inOtherCase(Predicate<String> test, UnaryOperator<String> change) {
+        return new WithNames(name -> test.test(change.apply(name)) || !TextSearch.isAscii(name));
     }
 
     private Map<ViewMention, TableChoice> isOneOf(Expr subject, List<Expr> values) {
@@ -135,9 +144,7 @@ record KeyConditions(KeyScope scope, String database, ToLongFunction<String> oid
                                 each.role() == KeyRole.OID || each.role() == KeyRole.NO_OID);
         if (key.isEmpty()) {
             var texts = values.stream().flatMap(each -> text(each).stream()).toList();
-            return texts.size() < values.size()
-                    ? Map.of()
-                    : passes(subject, Set.copyOf(texts)::contains);
+            return texts.size() < values.size() ? Map.of() : passes(subject, WithNames.of(texts));
         }
         var numbers = values.stream().flatMap(each -> oid(each).stream()).toList();
         if (numbers.size() < values.size() || numbers.contains(0L)) {
@@ -155,7 +162,8 @@ record KeyConditions(KeyScope scope, String database, ToLongFunction<String> oid
     }
 
     /// @param subject a name, or a function of one
-    private Map<ViewMention, TableChoice> passes(Expr subject, Predicate<String> test) {
+    private Map<ViewMention, TableChoice> passes(Expr subject, WithNames wanted) {
+        var test = wanted.names();
         var plain = withoutTextCasts(subject);
         if (isOrdinary(plain) && plain.arguments().size() == 1) {
             var inner = plain.argument(0);
@@ -166,31 +174,43 @@ record KeyConditions(KeyScope scope, String database, ToLongFunction<String> oid
                 case "quote_ident" ->
                         passes(
                                 inner,
-                                name ->
+                                new WithNames(name ->
                                         test.test(
                                                 UNQUOTED.matcher(name).matches()
                                                         ? name
-                                                        : Quoting.name(name)));
+                                                        : Quoting.name(name))));
                 default -> Map.of();
             };
         }
         return Optional.of(plain)
                 .filter(each -> each.is(Kind.COLUMN_REF))
                 .flatMap(this::column)
-                .map(key -> narrowing(key, named(key.role(), test)))
+                .map(key -> narrowing(key, named(key.role(), wanted)))
                 .orElse(Map.of());
     }
 
-    private static TableChoice named(KeyRole role, Predicate<String> test) {
+    private static TableChoice named(KeyRole role, WithNames wanted) {
+        var test = wanted.names();
         return switch (role) {
             case DATABASE -> new TableChoice.InDatabases(test);
-            case NAME -> new TableChoice.WithNames(test);
+            case NAME -> wanted;
             case RELATION_NAME ->
-                    new TableChoice.WithNames(
-                            name -> test.test(name) || test.test(name + KEY_SUFFIX));
+                    new WithNames(
+                            name -> test.test(name) || test.test(name + KEY_SUFFIX),
+                            wanted.prefixes().stream()
+                                    .map(KeyConditions::withoutKeySuffix)
+                                    .toList());
             case NO_NAME -> TableChoice.NONE;
             case DATABASE_OID, OID, NO_OID -> TableChoice.ALL;
         };
+    }
+
+    /// Also without a part of it.
+    private static String withoutKeySuffix(String prefix) {
+        int start = prefix.lastIndexOf('_');
+        return start >= 0 && KEY_SUFFIX.startsWith(prefix.substring(start))
+                ? prefix.substring(0, start)
+                : prefix;
     }
 
     private static Map<ViewMention, TableChoice> narrowing(KeyColumn key, TableChoice tables) {
@@ -226,7 +246,7 @@ record KeyConditions(KeyScope scope, String database, ToLongFunction<String> oid
         return KeyColumn.oidOf(
                 named(
                         KeyRole.RELATION_NAME,
-                        name -> name.equals(path) || name.equalsIgnoreCase(last)));
+                        WithNames.of(List.of(path, last, TableReference.lower(last)))));
     }
 
     private Optional<Long> oid(Expr constant) {

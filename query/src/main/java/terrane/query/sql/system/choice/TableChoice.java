@@ -2,6 +2,7 @@ package terrane.query.sql.system.choice;
 
 import terrane.core.table.TableName;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -14,7 +15,16 @@ public sealed interface TableChoice {
 
     record InDatabases(Predicate<String> names) implements TableChoice {}
 
-    record WithNames(Predicate<String> names) implements TableChoice {}
+    /// @param prefixes each name that passes begins with one of these
+    record WithNames(Predicate<String> names, List<String> prefixes) implements TableChoice {
+        public WithNames(Predicate<String> names) {
+            this(names, List.of(""));
+        }
+
+        public static WithNames of(Collection<String> names) {
+            return new WithNames(Set.copyOf(names)::contains, List.copyOf(names));
+        }
+    }
 
     record WithOids(Set<Long> oids) implements TableChoice {}
 
@@ -25,7 +35,7 @@ public sealed interface TableChoice {
     default boolean has(TableName name, long oid) {
         return switch (this) {
             case InDatabases(var names) -> names.test(name.schema());
-            case WithNames(var names) -> names.test(name.table());
+            case WithNames(var names, _) -> names.test(name.table());
             case WithOids(var oids) -> oids.contains(oid);
             case EachOf(var parts) -> !anyGives(false, parts, name, oid);
             case OneOfChoices(var parts) -> anyGives(true, parts, name, oid);
@@ -40,6 +50,22 @@ public sealed interface TableChoice {
             }
         }
         return false;
+    }
+
+    /// The name of each of its tables begins with one of these.
+    default List<String> prefixes() {
+        return switch (this) {
+            case InDatabases _, WithOids _ -> List.of("");
+            case WithNames names -> names.prefixes();
+            case EachOf(var parts) ->
+                    parts.stream()
+                            .map(TableChoice::prefixes)
+                            .filter(each -> !each.contains(""))
+                            .findFirst()
+                            .orElse(List.of(""));
+            case OneOfChoices(var parts) ->
+                    parts.stream().flatMap(each -> each.prefixes().stream()).distinct().toList();
+        };
     }
 
     /// Whether it may have a table of a database.

@@ -149,7 +149,7 @@ public final class TableChooser {
         var mention =
                 new ViewMention(
                         view.equals("information_schema.partitions")
-                                ? new TableChoice.WithNames(surroundings.storedNames()::contains)
+                                ? TableChoice.WithNames.of(surroundings.storedNames())
                                 : TableChoice.ALL);
         mentions.put(relation.node(), mention);
         var columns = new HashMap<String, KeyColumn>();

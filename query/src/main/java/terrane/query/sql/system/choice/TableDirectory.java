@@ -5,8 +5,11 @@ import terrane.core.table.TableName;
 import java.nio.charset.StandardCharsets;
 import java.util.AbstractList;
 import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.RandomAccess;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -29,6 +32,31 @@ public final class TableDirectory {
     /// @param starts the first logical table of each database, and the end
     private record Numbered(List<TableName> names, int viewCount, int[] oids, int[] starts) {}
 
+    /// Makes the name of a logical table when it is asked for.
+    private static final class NameList<T> extends AbstractList<TableName> implements RandomAccess {
+        private final List<TableName> views;
+        private final List<T> logical;
+        private final Function<T, TableName> name;
+
+        NameList(List<TableName> views, List<T> logical, Function<T, TableName> name) {
+            this.views = views;
+            this.logical = logical;
+            this.name = name;
+        }
+
+        @Override
+        public TableName get(int place) {
+            return place < views.size()
+                    ? views.get(place)
+                    : name.apply(logical.get(place - views.size()));
+        }
+
+        @Override
+        public int size() {
+            return views.size() + logical.size();
+        }
+    }
+
     private TableDirectory(Numbered all, Predicate<TableName> isVisible) {
         this.all = all;
         this.isVisible = isVisible;
@@ -37,20 +65,7 @@ public final class TableDirectory {
     /// @param logical in order. It is kept, and may be a million
     public static <T> TableDirectory of(
             List<TableName> views, List<T> logical, Function<T, TableName> name) {
-        var names =
-                new AbstractList<TableName>() {
-                    @Override
-                    public TableName get(int place) {
-                        return place < views.size()
-                                ? views.get(place)
-                                : name.apply(logical.get(place - views.size()));
-                    }
-
-                    @Override
-                    public int size() {
-                        return views.size() + logical.size();
-                    }
-                };
+        var names = new NameList<>(views, logical, name);
         int[] starts =
                 IntStream.rangeClosed(views.size(), names.size())
                         .filter(at ->
@@ -100,14 +115,36 @@ public final class TableDirectory {
         return find(IntStream.range(0, all.viewCount), choice);
     }
 
-    /// In order. Does not look at the tables of databases that are not chosen.
+    /// In order. Looks only at the names with a chosen database and prefix.
     public Stream<Listing> logicalTables(TableChoice choice) {
         var byDatabase = choice.only(TableChoice.InDatabases.class);
+        var prefixes = choice.prefixes();
         var places =
                 IntStream.range(0, all.starts.length - 1)
                         .filter(run -> byDatabase.has(all.names.get(all.starts[run]), 0))
-                        .flatMap(run -> IntStream.range(all.starts[run], all.starts[run + 1]));
+                        .flatMap(run ->
+                                startingWith(prefixes, all.starts[run], all.starts[run + 1]));
         return find(places, choice);
+    }
+
+    /// At least these places among those of one database.
+    private IntStream startingWith(List<String> prefixes, int from, int to) {
+        if (prefixes.size() > to - from || prefixes.contains("")) {
+            return IntStream.range(from, to);
+        }
+        var names = all.names.subList(from, to);
+        var places = new BitSet();
+        for (var prefix : prefixes) {
+            int found =
+                    Collections.binarySearch(
+                            names, TableName.of(names.getFirst().schema(), prefix));
+            for (int at = found < 0 ? -found - 1 : found;
+                    at < names.size() && names.get(at).table().startsWith(prefix);
+                    at++) {
+                places.set(at);
+            }
+        }
+        return places.stream().map(at -> from + at);
     }
 
     private Stream<Listing> find(IntStream among, TableChoice choice) {

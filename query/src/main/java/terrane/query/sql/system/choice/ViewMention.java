@@ -28,7 +28,10 @@ final class ViewMention {
 
         /// Only those rows matter whose value the other column has too.
         void requireEqual(KeyColumn other) {
-            if (EnumSet.of(role, other.role).equals(EnumSet.of(KeyRole.OID, KeyRole.NO_OID))) {
+            if (role == KeyRole.NO_NAME || other.role == KeyRole.NO_NAME) {
+                mention.narrow(TableChoice.NONE);
+            } else if (EnumSet.of(role, other.role)
+                    .equals(EnumSet.of(KeyRole.OID, KeyRole.NO_OID))) {
                 // A constant may be 0 too.
                 boolean mayBeZero = role == KeyRole.NO_OID && !other.canNarrow;
                 mention.narrow(mayBeZero ? TableChoice.ALL : TableChoice.NONE);

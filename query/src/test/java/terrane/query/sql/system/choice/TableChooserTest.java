@@ -20,7 +20,7 @@ class TableChooserTest {
             show full tables like 'node\\_%'|public.node_load1 public.É\\x
             select c.oid from pg_class c left join pg_namespace n on n.oid = c.relnamespace \
             where c.relname operator(pg_catalog.~) '^(up)$' collate pg_catalog.default \
-            and n.nspname = 'other'|other.up other.É\\x
+            and n.nspname = 'other'|other.up
             select c.relkind from pg_class c left join pg_class t on c.reltoastrelid = t.oid \
             where c.oid = '1024'|other.cpu
             select attname, col_description(a.attrelid, a.attnum), (select adbin from pg_attrdef \
@@ -39,7 +39,8 @@ class TableChooserTest {
             select column_name from information_schema.tables left join \
             information_schema.columns using (table_schema, table_name) \
             where quote_ident(table_name) = '"Logs"'|other.Logs public.Logs
-            select count(*) from information_schema.key_column_usage \
+            select count(*) from information_schema.key_column_usage k left join \
+            information_schema.tables t on t.table_name = k.referenced_table_name \
             where referenced_table_name = 'cpu'|^^
             select pg_get_viewdef(to_regclass('recent'))|other.recent public.recent
             """;

@@ -63,6 +63,24 @@ class TableDirectoryTest {
     }
 
     @Test
+    void onlyNamesWithAPrefixAreTested() {
+        var prefixes = List.of("m77", "m771", "a", "z", NAMES.getLast().table());
+        var found =
+                DIRECTORY
+                        .logicalTables(new TableChoice.WithNames(_ -> true, prefixes))
+                        .map(TableDirectory.Listing::name)
+                        .toList();
+
+        assertThat(found)
+                .isNotEmpty()
+                .isEqualTo(
+                        NAMES.stream()
+                                .filter(name ->
+                                        prefixes.stream().anyMatch(name.table()::startsWith))
+                                .toList());
+    }
+
+    @Test
     void hiddenTableIsNotFoundByItsOid() {
         var first = DIRECTORY.logicalTables(TableChoice.ALL).findFirst().orElseThrow();
         var choice = new TableChoice.WithOids(Set.of(first.oid()));
