@@ -11,6 +11,8 @@ import terrane.cli.bench.query.DeviceBench;
 import terrane.core.time.SystemClock;
 
 import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
 
 /// A table of many short series, with repeated and deleted rows in files and in memory, answers as
 /// DuckDB does over a table without tags that got the surviving rows once.
@@ -46,6 +48,10 @@ class FlatScanPropertyTest {
             rack IN (1, 2, -4) AND v > 100
             rare IS NOT NULL
             ok AND dev LIKE 'd1%'
+            dev LIKE 'd123_4%' OR starts_with(dev, 'd777') AND v > 9 OR dev = 'd5151'
+            dev ~ '^d10[13]' AND site LIKE 's%'
+            dev LIKE 'd99%' OR rack = 7
+            dev LIKE 'd\\131%' AND dev NOT LIKE 'd1313%'
             dev >= 'd35' AND site <> 's1'
             ts >= '2026-03-29T00:20:00Z' AND ts < '2026-03-29T01:10:01Z'
             msg = 'm1' AND rack IS NULL
@@ -96,6 +102,10 @@ class FlatScanPropertyTest {
             var run = session.runOnce("EXPLAIN ANALYZE SELECT site, max(v) FROM t GROUP BY site");
             assertThat(run.rows().getFirst()).contains("| PUSHDOWN |", "short series");
             check(session);
+            if (mode.equals("append")) {
+                session.execute("ADMIN flush_table('t')");
+                checkLabels(session);
+            }
             if (mode.equals("last_row")) {
                 session.execute("ADMIN flush_table('t')");
                 session.execute(
@@ -141,10 +151,55 @@ class FlatScanPropertyTest {
                     .as("%s,%s, with %s", query, where, dice)
                     .isEmpty();
         }
+        checkLabels(session);
         String rows = "SELECT dev, site, rack, ts, v, msg FROM %s WHERE v > 150";
         assertThat(csv(session, rows.formatted("t")))
                 .isEqualTo(csv(session, rows.formatted("plain")))
                 .hasSizeGreaterThan(19_000);
+    }
+
+    private static void checkLabels(CaseSession session) throws Exception {
+        var selectors =
+                Map.of(
+                        "t",
+                        "true",
+                        "t{site=\"\",rare!=\"r1\"}",
+                        "site IS NULL AND rare IS DISTINCT FROM 'r1'",
+                        "t{rack=\"8\"}",
+                        "rack = 8",
+                        "t{dev=~\"d10.\"}",
+                        "dev LIKE 'd10_'");
+        for (var selector : selectors.entrySet()) {
+            var names = new TreeSet<>(List.of("__field__", "__name__", "dev", "ok"));
+            for (var tag : List.of("site", "rare", "rack")) {
+                var values =
+                        csv(
+                                session,
+                                "SELECT DISTINCT %1$s FROM plain WHERE %1$s IS NOT NULL AND %2$s"
+                                        .formatted(tag, selector.getValue()));
+                assertThat(listed(session, "label/" + tag + "/values", selector.getKey()))
+                        .as("%s of %s", tag, selector)
+                        .isEqualTo(values);
+                names.addAll(values.isEmpty() ? List.of() : List.of(tag));
+            }
+            assertThat(listed(session, "labels", selector.getKey()))
+                    .containsExactlyElementsOf(names);
+        }
+        assertThat(listed(session, "label/__field__/values", "t")).containsExactly("id", "n", "v");
+    }
+
+    private static List<String> listed(CaseSession session, String path, String selector)
+            throws Exception {
+        var reply =
+                session.get(
+                        "/v1/prometheus/api/v1/%s?db=%s&match%%5B%%5D=%s"
+                                .formatted(path, session.database(), CaseSession.encode(selector)));
+        return CaseSession.JSON
+                .readTree(reply.body())
+                .get("data")
+                .valueStream()
+                .map(each -> each.asString())
+                .toList();
     }
 
     /// Datanodes write this format themselves, in several parts.

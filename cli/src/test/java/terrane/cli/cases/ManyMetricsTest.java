@@ -96,7 +96,7 @@ class ManyMetricsTest {
 
             var relations =
                     "SELECT relname FROM pg_class WHERE relname IN ('seven', 'v') AND"
-                        + " pg_table_is_visible(oid) ORDER BY 1";
+                            + " pg_table_is_visible(oid) ORDER BY 1";
             assertThat(session.run(relations).rows()).isEmpty();
             session.execute("ALTER TABLE m7%s RENAME seven".formatted(LONG));
             session.execute("DROP TABLE m8" + LONG);

@@ -1,8 +1,10 @@
 package terrane.core.scan;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /// What a [SampleSink] says beforehand of the series that it wants, so that an index can leave the
 /// others out. A scan may still offer it more.
@@ -29,5 +31,16 @@ public record SeriesChoice(List<Condition> conditions, Optional<String> distinct
 
     /// @param prefixes each of the texts begins with one of them, and none of them with another
     /// @param test for many threads
-    public record Tested(List<String> prefixes, Predicate<String> test) implements Values {}
+    public record Tested(List<String> prefixes, Predicate<String> test) implements Values {
+        /// Sorts some prefixes, and leaves out those that begin with another.
+        public static List<String> shortest(Stream<String> prefixes) {
+            var kept = new ArrayList<String>();
+            for (var text : prefixes.sorted().toList()) {
+                if (kept.isEmpty() || !text.startsWith(kept.getLast())) {
+                    kept.add(text);
+                }
+            }
+            return kept;
+        }
+    }
 }

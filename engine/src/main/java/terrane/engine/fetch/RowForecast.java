@@ -1,5 +1,6 @@
 package terrane.engine.fetch;
 
+import terrane.core.scan.SeriesChoice;
 import terrane.core.scan.TimeRange;
 import terrane.engine.compute.TagFilters;
 import terrane.engine.flat.FlatChoice;
@@ -43,6 +44,8 @@ final class RowForecast {
     private final ParquetFooter footer;
     private final RemoteFile remote;
     private final SeriesSelector selector;
+    private final FlatChoice choice;
+    private final boolean hasPrefixes;
 
     /// @param areSeries whether each stretch is one series, so that its times ascend
     record Chosen(List<RowStretch> rows, boolean areSeries) {}
@@ -53,18 +56,31 @@ final class RowForecast {
             FileFetcher fetcher,
             Manifest.DataFile file,
             ParquetFooter footer,
-            RemoteFile remote) {
+            RemoteFile remote)
+            throws IOException, InterruptedException {
         this.wanted = wanted;
         this.request = request;
         this.fetcher = fetcher;
         this.file = file;
         this.footer = footer;
         this.remote = remote;
+        var slice =
+                new SeriesSlice(
+                        TimeRange.ALL,
+                        List.of(new SeriesSlice.LocalFile(remote.path(), file)),
+                        List.of(),
+                        false);
+        this.choice = new FlatChoice(request, slice, fetcher.learned());
+        var prefixes =
+                wanted.filters().isEmpty()
+                        ? SeriesChoice.ALL
+                        : fetcher.compute(false, () -> choice.selectivePrefixes(wanted.filters()));
+        this.hasPrefixes = !prefixes.conditions().isEmpty();
         this.selector =
                 new SeriesSelector(
                         request.schema(),
                         request.tagConditions(),
-                        wanted.choice(),
+                        hasPrefixes ? prefixes : wanted.choice(),
                         fetcher.learned());
     }
 
@@ -78,14 +94,7 @@ final class RowForecast {
 
     /// Whether the scan would read this file flat, if it were the only one.
     boolean isFlat() throws IOException, InterruptedException {
-        var slice =
-                new SeriesSlice(
-                        TimeRange.ALL,
-                        List.of(new SeriesSlice.LocalFile(remote.path(), file)),
-                        List.of(),
-                        false);
-        var choice = new FlatChoice(request, slice, fetcher.learned());
-        return choice.hasShortSeries() && fetcher.compute(false, choice::isFaster);
+        return !hasPrefixes && choice.hasShortSeries() && fetcher.compute(false, choice::isFaster);
     }
 
     /// The blocks from which the scan will load all series.

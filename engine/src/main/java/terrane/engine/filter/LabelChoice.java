@@ -62,7 +62,9 @@ public final class LabelChoice {
         }
         var matchers = tests.stream().map(TextMatcher::of).toList();
         return new SeriesChoice.Tested(
-                List.of(""),
+                TagPrefixes.shortest(
+                        tests.stream()
+                                .flatMap(test -> TagPrefixes.of(test.relation(), test.texts()))),
                 value -> {
                     byte[] bytes = value.getBytes(StandardCharsets.UTF_8);
                     return matchers.stream().anyMatch(each -> each.applyAsLong(bytes) != 0);

@@ -3,7 +3,9 @@ package terrane.engine.flat;
 import org.jspecify.annotations.Nullable;
 
 import terrane.core.HeapLimit;
+import terrane.core.scan.RowExpr;
 import terrane.core.scan.SeriesChoice;
+import terrane.engine.filter.TagPrefixes;
 import terrane.engine.index.FileIndex;
 import terrane.engine.index.FileIndexWriter;
 import terrane.engine.index.SeriesFilter;
@@ -15,7 +17,10 @@ import terrane.engine.series.SeriesSlice;
 import terrane.engine.text.WordSearch;
 
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 
 /// Decides whether a scan reads its sources flat. Either way gives the same rows.
 public final class FlatChoice {
@@ -118,6 +123,24 @@ public final class FlatChoice {
             return true;
         }
         return rowCount < seriesCount * FOUND_ROWS && !isSelective(filter);
+    }
+
+    /// Those [TagPrefixes] of some filters by which the largest file's index finds few series. If
+    /// there are any, a scan of these series is the fastest.
+    public SeriesChoice selectivePrefixes(List<RowExpr> filters) throws IOException {
+        var file = largestFile;
+        if (file == null) {
+            return SeriesChoice.ALL;
+        }
+        var selective = new ArrayList<SeriesChoice.Condition>();
+        for (var condition : TagPrefixes.of(filters, request.schema())) {
+            var alone = new SeriesChoice(List.of(condition), Optional.empty());
+            if (new SeriesSelector(request.schema(), List.of(), alone, files)
+                    .findsFew(file.file().name(), file.path())) {
+                selective.add(condition);
+            }
+        }
+        return new SeriesChoice(selective, Optional.empty());
     }
 
     private boolean isSelective(SeriesFilter filter) throws IOException {

@@ -18,6 +18,14 @@ public final class FileIndex {
     /// How many series a page has. It is decoded in about three microseconds.
     static final int PAGE_SERIES = 1 << 10;
 
+    private static final int NARROW_SHARE = 128;
+
+    /// The root alone tells what a search costs.
+    private static final IndexBlocks.Source UNREAD =
+            (_, _) -> {
+                throw new IllegalStateException("an estimate reads no block");
+            };
+
     final int seriesCount;
 
     /// By tag, in the order in which pages of series have them.
@@ -122,6 +130,26 @@ public final class FileIndex {
         return seriesCount <= 2 * seriesMax
                 ? List.of()
                 : new FileSearch(this, filter, blocks).cuts(seriesMax);
+    }
+
+    /// About how many values of tags a search would look at.
+    public long searchCost(SeriesFilter filter) {
+        return filter.tags().stream().mapToLong(this::searchCost).sum();
+    }
+
+    private long searchCost(SeriesFilter.OnTag onTag) {
+        int tag = place(onTag.columnId());
+        return tag < 0 ? 0 : onTag.condition().cost(values[tag].open(UNREAD));
+    }
+
+    /// Whether a condition has prefixes that leave very few of its tag's values. Values in memory
+    /// have no order, and would all be tested.
+    public boolean hasNarrowPrefixes(SeriesFilter filter) {
+        return filter.tags().stream()
+                .filter(each -> each.condition().needsPrefix() && place(each.columnId()) >= 0)
+                .anyMatch(each ->
+                        searchCost(each) * NARROW_SHARE
+                                < values[place(each.columnId())].keyCount());
     }
 
     /// How many series meet the conditions on tags at most. Reads no series.

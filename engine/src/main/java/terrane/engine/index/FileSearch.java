@@ -63,10 +63,18 @@ final class FileSearch {
                 filter.sieve()
                         .map(each ->
                                 each.open(List.of(new PageTag(tableTag), new PageTag(labelsTag))))
+                        .or(() ->
+                                filter.examples()
+                                        .map(each ->
+                                                each.open(
+                                                        IntStream.range(0, index.columnIds.length)
+                                                                .mapToObj(PageTag::new)
+                                                                .toList())))
                         .orElse(null);
     }
 
-    /// A tag of a physical table, in whichever page is being read.
+    /// A tag in whichever page is being read. Only of a physical table's is more read than the
+    /// codes.
     private final class PageTag implements SeriesTag {
         private final int tag;
 
@@ -263,7 +271,7 @@ final class FileSearch {
             return;
         }
         for (int series = 0; series < pageSeries; series++) {
-            if (meetsConditions(series)) {
+            if (meetsConditions(series) && (sieve == null || sieve.test(series))) {
                 add(series, firstRow);
             }
         }

@@ -99,6 +99,11 @@ final class KeyCondition {
         return keys != null;
     }
 
+    /// Whether it holds only for keys with one of its prefixes.
+    boolean needsPrefix() {
+        return keys == null && !isNegated;
+    }
+
     /// About how many keys [#visit] looks at.
     long cost(Terms terms) {
         return keys != null ? keys.length : terms.scanCost(prefixes);

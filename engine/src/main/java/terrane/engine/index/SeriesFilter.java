@@ -12,6 +12,7 @@ import terrane.core.table.Literal;
 import terrane.core.table.MetricTables;
 import terrane.core.table.TableSchema;
 import terrane.core.tags.TagSieve;
+import terrane.engine.tags.TagExamples;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -27,6 +28,7 @@ public final class SeriesFilter {
     private final boolean hasLabels;
     private final TableSchema schema;
     private final Optional<TagSieve> sieve;
+    private final Optional<TagExamples> examples;
 
     /// Those among [#others].
     private final List<PartitionExpr> shares = new ArrayList<>();
@@ -78,6 +80,27 @@ public final class SeriesFilter {
                                 tags.add(new OnTag(tag.id(), KeyCondition.ofTag(condition))));
             }
         }
+        this.examples =
+                choice.distinct()
+                        .filter(_ ->
+                                !hasLabels(schema)
+                                        && others.isEmpty()
+                                        && testsOnlyTexts(choice, schema))
+                        .map(label -> TagExamples.of(schema, label));
+    }
+
+    private static boolean testsOnlyTexts(SeriesChoice choice, TableSchema schema) {
+        return choice.conditions().stream()
+                .noneMatch(each ->
+                        schema.tags().stream()
+                                .anyMatch(tag ->
+                                        tag.name().equals(each.label())
+                                                && tag.type() != ColumnType.STRING));
+    }
+
+    /// What [#distinct] is for an ordinary table.
+    Optional<TagExamples> examples() {
+        return examples;
     }
 
     /// Whether this is the schema of a physical table.
@@ -120,7 +143,20 @@ public final class SeriesFilter {
 
     /// Whether an index would find all series.
     public boolean isEmpty() {
-        return tags.isEmpty() && labels.isEmpty() && distinct.isEmpty() && sieve.isEmpty();
+        return tags.isEmpty()
+                && labels.isEmpty()
+                && distinct.isEmpty()
+                && sieve.isEmpty()
+                && examples.isEmpty();
+    }
+
+    public boolean hasPrefixes() {
+        for (var each : tags) {
+            if (each.condition().needsPrefix()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     public boolean hasLabelConditions() {

@@ -85,7 +85,7 @@ public final class SeriesPostings {
                             || filter.sieve().isPresent();
             return needsLabels && texts != null && tables != null
                     ? findByLabels(filter, conditions, tables, texts, count, ignored)
-                    : without(find(conditions, count), ignored);
+                    : examples(without(find(conditions, count), ignored), filter, all);
         } finally {
             lock.unlock();
         }
@@ -138,6 +138,12 @@ public final class SeriesPostings {
             found += series < count && holdFor(conditions, series) ? 1 : 0;
         }
         return Arrays.copyOf(numbers, found);
+    }
+
+    private static int[] examples(int[] numbers, SeriesFilter filter, List<? extends Tag> all) {
+        return filter.examples()
+                .map(each -> Arrays.stream(numbers).filter(each.open(all)).toArray())
+                .orElse(numbers);
     }
 
     private static int[] without(int[] numbers, BitSet ignored) {

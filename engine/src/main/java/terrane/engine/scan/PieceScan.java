@@ -92,10 +92,10 @@ final class PieceScan {
     private final BufferAllocator allocator;
     private final List<Column> columns;
     private final SeriesRequest series;
-    private final SeriesChoice choice;
-    private final WantedSeries wanted;
-    private final SourceSeparation separation;
-    private final HiddenRows hidden;
+    private SeriesChoice choice;
+    private WantedSeries wanted;
+    private SourceSeparation separation;
+    private HiddenRows hidden;
     private final List<Task> tasks = new ArrayList<>();
     private final AtomicInteger next = new AtomicInteger();
 
@@ -143,7 +143,12 @@ final class PieceScan {
                 request.windows().map(each -> each.extend(region.schema())).orElse(region.schema());
         this.columns = RowScanner.columns(request.rows(), schema);
         this.series = SeriesRequest.of(read, region.schema());
-        this.choice = LabelChoice.of(request);
+        choose(LabelChoice.of(request));
+    }
+
+    /// Only before there are tasks.
+    private void choose(SeriesChoice chosen) {
+        this.choice = chosen;
         this.wanted = wanted(LabelRange.ALL);
         this.separation = new SourceSeparation(region.schema(), files, wanted.selector());
         this.hidden =
@@ -215,7 +220,7 @@ final class PieceScan {
                 addRangeTasks(ranges);
             } else if (request.windows().isPresent()) {
                 addWindowTasks();
-            } else if (flatChoice().isFaster()) {
+            } else if (!choosesByPrefixes() && flatChoice().isFaster()) {
                 addFlatTasks();
             } else {
                 addTasks();
@@ -324,6 +329,15 @@ final class PieceScan {
         return FlatPlanner.choice(request.columns(), region, files);
     }
 
+    private boolean choosesByPrefixes() throws IOException {
+        var prefixes = flatChoice().selectivePrefixes(request.firstFilters());
+        if (prefixes.conditions().isEmpty()) {
+            return false;
+        }
+        choose(prefixes);
+        return true;
+    }
+
     private void addFlatTasks() throws IOException {
         isFlat = true;
         var planner = new FlatPlanner(series, files, () -> Thread.currentThread().isInterrupted());
@@ -364,7 +378,7 @@ final class PieceScan {
             throw TerraneException.rejected(
                     ErrorCode.UNSUPPORTED, "a region must search its series for their last rows");
         }
-        if (!isRest && flatChoice().isFaster()) {
+        if (!isRest && !choosesByPrefixes() && flatChoice().isFaster()) {
             throw FlatPlanner.refusal();
         }
         var shares =

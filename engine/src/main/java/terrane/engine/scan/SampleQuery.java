@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import terrane.core.scan.PresenceSink;
 import terrane.core.scan.SampleSink;
 import terrane.core.scan.ScanRequest;
+import terrane.core.scan.SeriesChoice;
 import terrane.core.scan.TimeRange;
 import terrane.engine.index.SelectionMemory;
 import terrane.engine.index.SeriesBounds;
@@ -149,6 +150,13 @@ final class SampleQuery implements AutoCloseable {
                 series.columns().size() == 1
                         && groups().stream()
                                 .anyMatch(group -> group.hasDeletes(region.memtables()));
+        if (!SeriesFilter.hasLabels(region.schema()) && listsBesideDeletes) {
+            // A deleted series must not stand for others.
+            return Optional.of(
+                    new SeriesBounds.Search(
+                            all.onTags(),
+                            new SeriesChoice(all.choice().conditions(), Optional.empty())));
+        }
         if (!SeriesFilter.hasLabels(region.schema())
                 || !(listsBesideDeletes || first instanceof PresenceSink)) {
             return Optional.of(all);

@@ -49,6 +49,9 @@ public final class SeriesSelector {
     /// Of a larger part of the series, DuckDB reads the rows faster.
     private static final int SELECTIVE_SHARE = 4;
 
+    /// To look up a larger part of the series takes longer than to test them all.
+    private static final int FEW_SHARE = 32;
+
     /// Bounds the memory of a slice in which a few selected series have most of the rows.
     private static final int SLICE_ROWS_MAX = 1 << 22;
 
@@ -188,7 +191,11 @@ public final class SeriesSelector {
         // Files of an ordinary table share the series that are in memory, and so their selection.
         boolean isLoaded =
                 !SeriesFilter.hasLabels(schema) && files.indexes().known(name).isPresent();
-        return isLoaded ? Optional.empty() : stored(name, path);
+        if (isLoaded && !filter.hasPrefixes()) {
+            return Optional.empty();
+        }
+        return stored(name, path)
+                .filter(head -> !isLoaded || head.index().orElseThrow().hasNarrowPrefixes(filter));
     }
 
     /// Whether the series that the conditions leave of a file are found and read faster than DuckDB
@@ -211,6 +218,17 @@ public final class SeriesSelector {
         var index = head.index().orElseThrow();
         double series = read(name, path, head, blocks -> index.estimate(filter, blocks));
         return series / index.seriesCount();
+    }
+
+    /// Whether a file's index finds few series, and looks at few values for that.
+    public boolean findsFew(String name, Path path) throws IOException {
+        var head = stored(name, path).orElse(null);
+        if (head == null) {
+            return false;
+        }
+        var index = head.index().orElseThrow();
+        return index.searchCost(filter) * FEW_SHARE <= index.seriesCount()
+                && estimateShare(name, path) * SELECTIVE_SHARE <= 1;
     }
 
     private <T> T read(

@@ -117,6 +117,22 @@ class ColdScanTest {
     }
 
     @Test
+    void prefixOfATagIsLookedUpInTheIndex() throws Exception {
+        var like = new RowExpr.TextTest(DEVICE, RowExpr.TextRelation.LIKE, List.of("11234%"));
+
+        var cost =
+                devices.cost(
+                        new PieceRequest(
+                                rows(List.of(DEVICE, ID)),
+                                List.of(like),
+                                new PieceRequest.Shape.Filtered()),
+                        CACHE_BYTES);
+
+        assertThat(cost.rows()).isEqualTo(100);
+        assertThat(cost.percent()).isLessThan(3);
+    }
+
+    @Test
     void filtersOfWordsSparePages() throws Exception {
         assertThat(planned(logs, rows(ALL, new Predicate.HasTerm(LINE, List.of("w123456")))))
                 .isLessThan(20);

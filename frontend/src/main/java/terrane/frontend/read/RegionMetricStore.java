@@ -87,7 +87,8 @@ public final class RegionMetricStore implements MetricStore {
         refreshIfUnknown(matchers);
         var ordinary = catalog.ordinaryTargets(matchers);
         if (ordinary.isPresent()) {
-            return List.of(plan(ordinary.get(), matchers, task)).iterator();
+            var fields = ordinary.get().stream().limit(needsEachField(task) ? Long.MAX_VALUE : 1);
+            return List.of(plan(fields.toList(), matchers, task)).iterator();
         }
         var portions = catalog.portions(matchers);
         return new Iterator<>() {
@@ -235,6 +236,13 @@ public final class RegionMetricStore implements MetricStore {
             all.addAll(read(rounds.next(), memory));
         }
         return all;
+    }
+
+    /// A listing finds the same series for all fields of an ordinary table.
+    private static boolean needsEachField(Fragment.Task task) {
+        return !(task instanceof Fragment.Listing listing)
+                || listing.only().equals(MetricCatalog.FIELD)
+                || (listing.only().isEmpty() && listing.hasValues());
     }
 
     private static boolean isEnough(List<RawSeries> found, Fragment.Task task) {

@@ -288,10 +288,30 @@ public final class FragmentRun implements SampleSink {
     /// labels.
     @Override
     public boolean isListed(List<String> tags) {
-        if (!(fragment.task() instanceof Fragment.Listing listing)
-                || !(fragment.source() instanceof Fragment.Source.Physical(var metrics))) {
-            return false;
+        return fragment.task() instanceof Fragment.Listing listing
+                && switch (fragment.source()) {
+                    case Fragment.Source.Physical(var metrics) -> isListed(listing, metrics, tags);
+                    case Fragment.Source.Ordinary table -> isListed(listing, table, tags);
+                };
+    }
+
+    private boolean isListed(
+            Fragment.Listing listing, Fragment.Source.Ordinary table, List<String> tags) {
+        if (listing.only().isEmpty()) {
+            boolean isKnown = !listing.hasValues() && !listed.isEmpty();
+            for (int i = 0; isKnown && i < tags.size(); i++) {
+                isKnown = tags.get(i).isEmpty() || listed.contains(table.tags().get(i));
+            }
+            return isKnown;
         }
+        String fixed = table.fixed().value(listing.only());
+        int place = table.tags().indexOf(listing.only());
+        String value = fixed.isEmpty() && place >= 0 ? tags.get(place) : fixed;
+        return value.isEmpty() || listed.contains(value);
+    }
+
+    private boolean isListed(
+            Fragment.Listing listing, Map<String, String> metrics, List<String> tags) {
         if (listing.only().equals(Labels.NAME)) {
             return listed.contains(metrics.get(tags.getFirst()));
         }

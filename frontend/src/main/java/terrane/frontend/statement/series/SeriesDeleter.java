@@ -132,7 +132,7 @@ public final class SeriesDeleter {
             throw TerraneException.rejected(
                     ErrorCode.TOO_LARGE,
                     "a selector matches too many metrics; name one, or some as in"
-                        + " {__name__=~\"node_.*\"}: metrics_max=%d",
+                            + " {__name__=~\"node_.*\"}: metrics_max=%d",
                     METRICS_MAX);
         }
         for (var metric : metrics) {
