@@ -100,9 +100,12 @@ methods: PUSHDOWN
 | api | 72.0 |
 | db | 10.0 |
 
-EXPLAIN SELECT date_trunc('hour', ts), avg(a + b) FROM t WHERE (a > 1 OR host LIKE 'a%') AND regexp_matches(dc, 'e') GROUP BY 1;
+EXPLAIN SELECT date_trunc('hour', ts), avg(a + b) FROM t WHERE (a > 1 OR host LIKE 'a%') AND regexp_matches(dc, 'e+') GROUP BY 1;
 contains: groups by dc, spans of 1h with sum((a + b)), count((a + b)) of t where ((1 < a) OR (host LIKE 'a%'))
 contains: DuckDB tests a condition for each group: the scan does not compute regexp_matches
+
+EXPLAIN SELECT a FROM t WHERE dc ~ '^ea' AND host ILIKE 'A%';
+contains: rows of t where (dc LIKE 'ea%') AND (host LOWER_LIKE 'a%')
 
 EXPLAIN WITH r AS (SELECT *, row_number() OVER (PARTITION BY host ORDER BY ts DESC) AS n FROM t) SELECT * FROM r WHERE n <= 2;
 contains: the first 2 rows by ts DESC for each host of t

@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// Random searches in fields of text find in the scan what they find in DuckDB, from files and then
-/// from the cache.
+/// Random searches in tags and fields of text find in the scan what they find in DuckDB, from files
+/// and then from the cache.
 @ExtendWith(CaseCluster.Shared.class)
 class TextSearchPropertyTest {
     private static final int QUERIES = 40;
@@ -135,17 +135,19 @@ class TextSearchPropertyTest {
             throws IOException, InterruptedException {
         session.execute(
                 """
-                CREATE TABLE t (host STRING PRIMARY KEY, ts TIMESTAMP TIME INDEX, n BIGINT,
-                few STRING, many STRING, line STRING %s) WITH (append_mode = '%s')
+                CREATE TABLE t (host STRING, ts TIMESTAMP TIME INDEX, n BIGINT, tag STRING,
+                few STRING, many STRING, line STRING %s, PRIMARY KEY (host, tag))
+                WITH (append_mode = '%s')
                 """
                         .formatted(dice.pick("", "FULLTEXT INDEX"), isAppend));
         String insert =
                 """
-                INSERT INTO t SELECT 'h' || i %% 7, make_timestamp(i * 1000), i, %s, %s,
+                INSERT INTO t SELECT 'h' || i %% 7, make_timestamp(i * 1000), i, %s, %s, %s,
                 if(i %% 9 = 0, NULL, %s || repeat('-', i %% 4 * 20) || %s)
                 FROM range(%d) r(i), (SELECT ['%s', ''] AS words)
                 """
                         .formatted(
+                                words(1, 9),
                                 words(1, 0),
                                 words(3, 1),
                                 words(2, 4),
@@ -224,7 +226,7 @@ class TextSearchPropertyTest {
     }
 
     private String field() {
-        return dice.pick("few", "many", "line", "line");
+        return dice.pick("tag", "few", "many", "line", "line");
     }
 
     private String search() {

@@ -4,7 +4,6 @@ import org.jspecify.annotations.Nullable;
 
 import terrane.core.rows.ColumnValues;
 import terrane.core.table.Column;
-import terrane.engine.group.DeferredRows;
 import terrane.engine.memtable.SeriesTable;
 import terrane.engine.page.TimePage;
 import terrane.engine.page.ValuePage;
@@ -12,6 +11,7 @@ import terrane.engine.series.SeriesRequest;
 import terrane.engine.series.SeriesRun;
 import terrane.engine.series.SortedSource;
 import terrane.engine.series.SourcePages;
+import terrane.engine.top.DeferredRows;
 
 import java.io.IOException;
 import java.util.Arrays;

@@ -17,7 +17,6 @@ import terrane.engine.filter.PageFilterBuilder;
 import terrane.engine.flat.FlatFilter;
 import terrane.engine.flat.FlatPart;
 import terrane.engine.flat.FlatRequest;
-import terrane.engine.group.DeferredRows;
 import terrane.engine.group.SeriesStretches;
 import terrane.engine.mask.Masks;
 import terrane.engine.memtable.SeriesTable;
@@ -28,6 +27,7 @@ import terrane.engine.series.SeriesRun;
 import terrane.engine.series.SortedSource;
 import terrane.engine.statistics.RowGroup;
 import terrane.engine.statistics.RowGroupMemo;
+import terrane.engine.top.DeferredRows;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;

@@ -7,12 +7,12 @@ import terrane.core.scan.PieceRequest;
 import terrane.core.scan.PieceRequest.SortKey;
 import terrane.core.scan.RowExpr;
 import terrane.core.scan.TimeRange;
-import terrane.engine.group.DeferredRows;
 import terrane.engine.series.RowCollector;
 import terrane.engine.series.SeriesRun;
 import terrane.engine.statistics.RowGroup;
 import terrane.engine.statistics.RowGroupMemo;
 import terrane.engine.statistics.ValueRange;
+import terrane.engine.top.DeferredRows;
 
 import java.io.IOException;
 import java.util.ArrayList;

@@ -7,6 +7,7 @@ import terrane.core.scan.RowExpr;
 import terrane.core.table.Column;
 import terrane.core.tags.ValuePacker;
 import terrane.engine.compute.RunExpr;
+import terrane.engine.flat.FlatChoice;
 import terrane.engine.memtable.MemtableSnapshot;
 import terrane.engine.memtable.SeriesTable;
 import terrane.engine.parquet.ParquetFooter;
@@ -59,6 +60,14 @@ final class LastRowQuery {
 
     Choice choice() {
         return choice;
+    }
+
+    /// Then an ordinary scan looks its series up, and a table would need to test them all.
+    boolean hasSelectivePrefixes(List<RowExpr> filters) throws IOException {
+        return !new FlatChoice(request, slice, files)
+                .selectivePrefixes(filters)
+                .conditions()
+                .isEmpty();
     }
 
     boolean wantsAllSeries() {

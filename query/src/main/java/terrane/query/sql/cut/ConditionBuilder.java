@@ -102,26 +102,37 @@ final class ConditionBuilder {
         RowExpr test(TextRelation relationTo, List<String> others);
     }
 
-    /// The field of texts that an operand is, if the scan may lower and measure it. Functions of
-    /// tags stay with DuckDB, which computes them once for each value.
+    /// The field of texts that an operand is, if the scan may measure it. DuckDB measures a tag
+    /// once for each value.
     Optional<Column> textField(Expr operand) {
         return relation.stored(operand)
-                .filter(column ->
-                        scope.ability().has(ScanAbility.TEXTS)
-                                && column.semantic() == Column.Semantic.FIELD
-                                && column.type() == ColumnType.STRING
-                                && !Windows.isFunction(column.id()));
+                .filter(column -> canLower(column) && column.semantic() == Column.Semantic.FIELD);
     }
 
-    private Optional<Column> loweredField(Expr operand) {
+    private boolean canLower(Column column) {
+        return scope.ability().has(ScanAbility.TEXTS)
+                && column.type() == ColumnType.STRING
+                && !Windows.isFunction(column.id());
+    }
+
+    /// A column or a label in lower case.
+    private Optional<Text> inLowerCase(Expr operand) {
+        return storedText(operand)
+                .filter(_ ->
+                        scope.ability().has(ScanAbility.TEXTS)
+                                && relation.stored(operand).stream().allMatch(this::canLower))
+                .map(text -> (to, others) -> testLowered(text, to, others));
+    }
+
+    private Optional<Text> lowered(Expr operand) {
         boolean isLower =
                 operand.is(Kind.FUNCTION)
                         && operand.function().matches("lower|lcase")
                         && operand.arguments().size() == 1;
-        return isLower ? textField(operand.argument(0)) : Optional.empty();
+        return isLower ? inLowerCase(operand.argument(0)) : Optional.empty();
     }
 
-    private static RowExpr testLowered(Column field, TextRelation relationTo, List<String> others) {
+    private static RowExpr testLowered(Text text, TextRelation relationTo, List<String> others) {
         boolean isEqual = relationTo == TextRelation.EQUAL;
         unless(
                 (isEqual || relationTo == TextRelation.LIKE)
@@ -129,14 +140,14 @@ final class ConditionBuilder {
                         && others.stream().allMatch(TextSearch::isAscii),
                 "the scan matches a text in lower case only with patterns in ASCII");
         var patterns = isEqual ? others.stream().map(TextSearch::escape).toList() : others;
-        return new RowExpr.TextTest(field.id(), TextRelation.LOWER_LIKE, patterns);
+        return text.test(TextRelation.LOWER_LIKE, patterns);
     }
 
     private Optional<Text> text(Expr operand) {
-        var lowered = loweredField(operand);
-        if (lowered.isPresent()) {
-            return Optional.of((to, others) -> testLowered(lowered.get(), to, others));
-        }
+        return lowered(operand).or(() -> storedText(operand));
+    }
+
+    private Optional<Text> storedText(Expr operand) {
         var label = LabelReads.label(operand, relation, scope);
         return label.isPresent()
                 ? Optional.of((to, others) -> new RowExpr.LabelTest(label.get(), to, others))
@@ -266,14 +277,16 @@ final class ConditionBuilder {
 
     private RowExpr test(Expr operand, TextSearch search) {
         if (!search.lowers()) {
-            return text(operand).orElseThrow().test(TextRelation.LIKE, search.patterns());
+            var text = text(operand).orElseThrow();
+            return search.wholeTexts()
+                    .map(all -> text.test(TextRelation.EQUAL, all))
+                    .orElseGet(() -> text.test(TextRelation.LIKE, search.patterns()));
         }
-        return testLowered(
-                searchedField(operand).orElseThrow(), TextRelation.LIKE, search.patterns());
+        return withoutCase(operand).orElseThrow().test(TextRelation.LIKE, search.patterns());
     }
 
-    private Optional<Column> searchedField(Expr operand) {
-        return textField(operand).or(() -> loweredField(operand));
+    private Optional<Text> withoutCase(Expr operand) {
+        return lowered(operand).or(() -> inLowerCase(operand));
     }
 
     private TextSearch search(Expr call) {
@@ -282,9 +295,9 @@ final class ConditionBuilder {
         unless(
                 arguments.size() > 1 && text(arguments.getFirst()).isPresent(),
                 "the scan computes %s only of a column".formatted(function));
-        boolean isOfField = searchedField(arguments.getFirst()).isPresent();
+        boolean takesAll = withoutCase(arguments.getFirst()).isPresent();
         return TextSearch.of(function, arguments.stream().skip(1).map(this::constantText).toList())
-                .filter(found -> isOfField || !(found.lowers() || function.startsWith("regexp_")))
+                .filter(found -> takesAll || !(found.lowers() || function.startsWith("regexp_")))
                 .orElseThrow(
                         () -> new OtherQueryException("the scan does not compute " + function));
     }

@@ -76,6 +76,13 @@ public record TextSearch(List<String> patterns, boolean lowers, boolean isExact)
         return Optional.of(new TextSearch(patterns, lowers, !function.equals("matches_term")));
     }
 
+    /// The texts that match, if no pattern has a wildcard. They can be looked up.
+    public Optional<List<String>> wholeTexts() {
+        var texts = patterns.stream().map(each -> each.replaceAll("(?s)\\\\(.)", "$1")).toList();
+        return Optional.of(texts)
+                .filter(_ -> texts.stream().map(TextSearch::escape).toList().equals(patterns));
+    }
+
     /// The pattern that only this text matches.
     public static String escape(String text) {
         return text.replaceAll("[\\\\%_]", "\\\\$0");

@@ -1,4 +1,4 @@
-package terrane.engine.group;
+package terrane.engine.top;
 
 import terrane.core.table.Column;
 import terrane.engine.series.SeriesRequest;
