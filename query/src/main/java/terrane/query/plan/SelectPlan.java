@@ -38,7 +38,7 @@ public record SelectPlan(
     /// @param choice the query needs no rows about other tables
     public record VirtualScan(InformationSchemaTable table, String relation, TableChoice choice) {
         public VirtualScan(InformationSchemaTable table, String relation) {
-            this(table, relation, TableChoice.ALL);
+            this(table, relation, TableChoice.all());
         }
     }
 }

@@ -88,7 +88,7 @@ public final class CatalogExpansion {
     public record Expanded(boolean isChanged, Map<String, TableChoice> choices) {
         /// The tables whose rows the query needs there.
         public TableChoice choice(InformationSchemaTable table) {
-            return choices.getOrDefault(table.table(), TableChoice.ALL);
+            return choices.getOrDefault(table.table(), TableChoice.all());
         }
     }
 

@@ -28,7 +28,7 @@ public record DescribedTable(
     /// Tables with regions, logical ones, and then views; none that were dropped. Logical tables
     /// are made only when they are read, because there may be a million.
     public static Stream<DescribedTable> find(TableLookup tables, TableChoice choice) {
-        if (choice.equals(TableChoice.NONE)) {
+        if (choice.equals(TableChoice.none())) {
             return Stream.empty();
         }
         var stored =

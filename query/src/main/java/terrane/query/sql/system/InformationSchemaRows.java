@@ -5,7 +5,6 @@ import org.jspecify.annotations.Nullable;
 import terrane.core.catalog.CatalogObject;
 import terrane.core.table.Column;
 import terrane.core.table.KeptOption;
-import terrane.core.table.MergeMode;
 import terrane.core.table.Table;
 import terrane.core.table.TableName;
 import terrane.query.plan.TableLookup;
@@ -46,10 +45,10 @@ public final class InformationSchemaRows {
                                     each.table()
                                             .map(stored -> table(each, stored))
                                             .orElseGet(() -> view(each)));
-            case RELATIONS ->
-                    DescribedTable.find(tables, choice).map(InformationSchemaRows::relation);
-            case REMARKS ->
-                    DescribedTable.find(tables, choice).flatMap(InformationSchemaRows::remarks);
+            case RELATIONS -> DescribedTable.find(tables, choice).map(PgCatalogRows::relation);
+            case KEY_COLUMNS ->
+                    DescribedTable.find(tables, choice).flatMap(PgCatalogRows::keyColumns);
+            case REMARKS -> DescribedTable.find(tables, choice).flatMap(PgCatalogRows::remarks);
             case TABLE_SEMANTICS ->
                     tables.all().stream()
                             .filter(each -> !each.name().isDropped())
@@ -86,7 +85,7 @@ public final class InformationSchemaRows {
         };
     }
 
-    private static VirtualRow row(@Nullable Object... cells) {
+    static VirtualRow row(@Nullable Object... cells) {
         return new VirtualRow.OfCatalog(VirtualRow.row(cells));
     }
 
@@ -116,50 +115,6 @@ public final class InformationSchemaRows {
                         : progress.error().isEmpty() ? "IDLE" : "FAILED",
                 progress.rowCount(),
                 progress.error());
-    }
-
-    /// A table's rows are unique by tags and time, unless it is in append mode.
-    private static VirtualRow relation(DescribedTable table) {
-        var columns = table.columns();
-        var tags = new StringBuilder();
-        int time = 0;
-        for (int i = 0; i < columns.size(); i++) {
-            switch (columns.get(i).semantic()) {
-                case TAG -> tags.append(i + 1).append(',');
-                case TIMESTAMP -> time = i + 1;
-                case FIELD -> {}
-            }
-        }
-        boolean hasKey =
-                table.table()
-                        .filter(each -> each.schema().mergeMode() != MergeMode.APPEND)
-                        .isPresent();
-        return row(
-                table.name().schema(),
-                table.name().table(),
-                table.oid(),
-                table.table().isEmpty(),
-                (long) columns.size(),
-                hasKey ? tags.append(time).toString() : null);
-    }
-
-    private static Stream<VirtualRow> remarks(DescribedTable table) {
-        var rows = new ArrayList<VirtualRow>();
-        table.table()
-                .map(each -> each.options().get(Column.COMMENT))
-                .ifPresent(comment -> rows.add(row(table.oid(), 0L, comment, null)));
-        for (int i = 0; i < table.columns().size(); i++) {
-            var column = table.columns().get(i);
-            var comment = column.attributes().get(Column.COMMENT);
-            if (comment != null || column.defaultValue().isPresent()) {
-                rows.add(row(table.oid(), i + 1L, comment, defaultOf(column)));
-            }
-        }
-        return rows.stream();
-    }
-
-    private static @Nullable String defaultOf(Column column) {
-        return column.defaultValue().isPresent() ? ColumnDefaults.describe(column) : null;
     }
 
     private static VirtualRow view(DescribedTable view) {
@@ -246,6 +201,10 @@ public final class InformationSchemaRows {
                                     indexes(column))));
         }
         return rows.stream();
+    }
+
+    static @Nullable String defaultOf(Column column) {
+        return column.defaultValue().isEmpty() ? null : ColumnDefaults.describe(column);
     }
 
     /// GreptimeDB's indexes, such as `fulltext inverted`.

@@ -34,7 +34,7 @@ public enum InformationSchemaTable {
             column("table_comment", STRING),
             column("create_time", TIMESTAMP_MILLISECOND)),
 
-    /// What `pg_catalog` needs to list tables without their columns. It is not listed itself.
+    /// Tables without their columns. This and the next two serve `pg_catalog`, and are not listed.
     RELATIONS(
             "terrane_relations",
             column("table_schema", STRING),
@@ -44,7 +44,15 @@ public enum InformationSchemaTable {
             column("column_count", INT64),
             column("key_positions", STRING)),
 
-    /// Only the columns that have a comment or a default; place 0 is the table. Not listed either.
+    /// The names of the columns of each primary key, as an array of JSON.
+    KEY_COLUMNS(
+            "terrane_key_columns",
+            column("table_schema", STRING),
+            column("table_name", STRING),
+            column("table_oid", INT64),
+            column("key_names", STRING)),
+
+    /// Only the columns that have a comment or a default; place 0 is the table.
     REMARKS(
             "terrane_remarks",
             column("table_oid", INT64),
@@ -307,8 +315,7 @@ public enum InformationSchemaTable {
         var tables =
                 Arrays.stream(values())
                         .filter(table ->
-                                table != RELATIONS
-                                        && table != REMARKS
+                                !table.table.startsWith("terrane_")
                                         && table.schema().equals(schema))
                         .map(InformationSchemaTable::table);
         return Stream.concat(tables, SystemCatalog.views(schema)).distinct().sorted();

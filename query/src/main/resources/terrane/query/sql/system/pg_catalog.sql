@@ -152,12 +152,9 @@ SELECT table_oid + 2147483648 AS key_oid, table_oid, table_schema, table_name,
 FROM information_schema.terrane_relations WHERE key_positions IS NOT NULL;
 
 CREATE VIEW pg_catalog.terrane_key_names AS
-SELECT k.key_oid AS _id, k.table_schema AS _schema, k.table_name AS _table,
-  list(quote_ident(c.column_name)
-    ORDER BY CASE c.semantic_type WHEN 'TAG' THEN 0 ELSE 1 END, c.ordinal_position) AS _names
-FROM pg_catalog.terrane_keys k JOIN information_schema.columns c USING (table_schema, table_name)
-WHERE c.semantic_type <> 'FIELD'
-GROUP BY ALL;
+SELECT table_oid + 2147483648 AS _id, table_schema AS _schema, table_name AS _table,
+  list_transform(from_json(key_names, '["VARCHAR"]'), lambda part: quote_ident(part)) AS _names
+FROM information_schema.terrane_key_columns;
 
 CREATE VIEW pg_catalog.pg_namespace AS
 SELECT schema_oid(nspname) AS oid, nspname, CAST(10 AS BIGINT) AS nspowner,

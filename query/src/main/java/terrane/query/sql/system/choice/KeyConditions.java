@@ -51,14 +51,14 @@ record KeyConditions(KeyScope scope, String database, ToLongFunction<String> oid
             for (var mention :
                     parts.stream().flatMap(part -> part.keySet().stream()).distinct().toList()) {
                 var choices =
-                        parts.stream().map(part -> part.getOrDefault(mention, TableChoice.ALL));
+                        parts.stream().map(part -> part.getOrDefault(mention, TableChoice.all()));
                 combined.put(
                         mention,
                         condition.isForm("CONJUNCTION_AND")
                                 ? TableChoice.all(choices)
                                 : TableChoice.any(choices));
             }
-            combined.values().removeIf(TableChoice.ALL::equals);
+            combined.values().removeIf(TableChoice.all()::equals);
             return combined;
         }
         if (condition.is(Kind.FUNCTION)) {
@@ -151,7 +151,7 @@ record KeyConditions(KeyScope scope, String database, ToLongFunction<String> oid
             return Map.of();
         }
         return narrowing(
-                key.get(), key.get().role() == KeyRole.OID ? owners(numbers) : TableChoice.NONE);
+                key.get(), key.get().role() == KeyRole.OID ? owners(numbers) : TableChoice.none());
     }
 
     private static TableChoice owners(List<Long> oids) {
@@ -200,8 +200,8 @@ record KeyConditions(KeyScope scope, String database, ToLongFunction<String> oid
                             wanted.prefixes().stream()
                                     .map(KeyConditions::withoutKeySuffix)
                                     .toList());
-            case NO_NAME -> TableChoice.NONE;
-            case DATABASE_OID, OID, NO_OID -> TableChoice.ALL;
+            case NO_NAME -> TableChoice.none();
+            case DATABASE_OID, OID, NO_OID -> TableChoice.all();
         };
     }
 
@@ -214,7 +214,7 @@ record KeyConditions(KeyScope scope, String database, ToLongFunction<String> oid
     }
 
     private static Map<ViewMention, TableChoice> narrowing(KeyColumn key, TableChoice tables) {
-        return key.canNarrow() && !tables.equals(TableChoice.ALL)
+        return key.canNarrow() && !tables.equals(TableChoice.all())
                 ? Map.of(key.mention(), tables)
                 : Map.of();
     }
@@ -228,7 +228,7 @@ record KeyConditions(KeyScope scope, String database, ToLongFunction<String> oid
             return column(value.child()).filter(key -> key.role() == KeyRole.OID);
         }
         if (isOrdinary(value) && value.function().equals("pg_get_serial_sequence")) {
-            return Optional.of(KeyColumn.oidOf(TableChoice.NONE));
+            return Optional.of(KeyColumn.oidOf(TableChoice.none()));
         }
         if (isOrdinary(value)
                 && value.function().equals("to_regclass")

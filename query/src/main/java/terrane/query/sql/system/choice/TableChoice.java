@@ -10,9 +10,6 @@ import java.util.stream.Stream;
 
 /// Some of the tables and views, by their databases, names and OIDs.
 public sealed interface TableChoice {
-    TableChoice ALL = new EachOf(List.of());
-    TableChoice NONE = new OneOfChoices(List.of());
-
     record InDatabases(Predicate<String> names) implements TableChoice {}
 
     /// @param prefixes each name that passes begins with one of these
@@ -76,7 +73,7 @@ public sealed interface TableChoice {
     /// The wider choice that has only the tests of one kind.
     default TableChoice only(Class<? extends TableChoice> kind) {
         return switch (this) {
-            case InDatabases _, WithNames _, WithOids _ -> kind.isInstance(this) ? this : ALL;
+            case InDatabases _, WithNames _, WithOids _ -> kind.isInstance(this) ? this : all();
             case EachOf(var parts) -> all(parts.stream().map(each -> each.only(kind)));
             case OneOfChoices(var parts) -> any(parts.stream().map(each -> each.only(kind)));
         };
@@ -90,6 +87,14 @@ public sealed interface TableChoice {
         return any(Stream.of(this, other));
     }
 
+    static TableChoice none() {
+        return new OneOfChoices(List.of());
+    }
+
+    static TableChoice all() {
+        return new EachOf(List.of());
+    }
+
     static TableChoice all(Stream<TableChoice> choices) {
         var parts =
                 choices.flatMap(each ->
@@ -98,8 +103,8 @@ public sealed interface TableChoice {
                                         : Stream.of(each))
                         .distinct()
                         .toList();
-        if (parts.contains(NONE)) {
-            return NONE;
+        if (parts.contains(none())) {
+            return none();
         }
         return parts.size() == 1 ? parts.getFirst() : new EachOf(parts);
     }
@@ -112,8 +117,8 @@ public sealed interface TableChoice {
                                         : Stream.of(each))
                         .distinct()
                         .toList();
-        if (parts.contains(ALL)) {
-            return ALL;
+        if (parts.contains(all())) {
+            return all();
         }
         return parts.size() == 1 ? parts.getFirst() : new OneOfChoices(parts);
     }

@@ -74,7 +74,7 @@ public final class TableChooser {
     /// @param node a relation, a call or a cast in the query
     public TableChoice choice(JsonNode node) {
         var mention = mentions.get(node);
-        return mention == null ? TableChoice.ALL : mention.choice();
+        return mention == null ? TableChoice.all() : mention.choice();
     }
 
     private KeyConditions conditions(KeyScope scope) {
@@ -150,14 +150,14 @@ public final class TableChooser {
                 new ViewMention(
                         view.equals("information_schema.partitions")
                                 ? TableChoice.WithNames.of(surroundings.storedNames())
-                                : TableChoice.ALL);
+                                : TableChoice.all());
         mentions.put(relation.node(), mention);
         var columns = new HashMap<String, KeyColumn>();
         KeyRole.of(view)
                 .forEach((name, role) -> columns.put(name, new KeyColumn(mention, role, true)));
         surroundings
                 .emptyColumns(view)
-                .forEach(name -> columns.put(name, KeyColumn.oidOf(TableChoice.NONE)));
+                .forEach(name -> columns.put(name, KeyColumn.oidOf(TableChoice.none())));
         return columns;
     }
 
@@ -175,7 +175,7 @@ public final class TableChooser {
                             inner.items().size() == 1 && !inner.items().getFirst().is(Kind.STAR))
                     .forEach(column -> results.put(expression.node(), column.fixed()));
         } else if (KeyConditions.isCast(expression, Set.of("regclass"))) {
-            addLookup(expression, conditions.column(expression.child()), TableChoice.ALL);
+            addLookup(expression, conditions.column(expression.child()), TableChoice.all());
         } else if (KeyConditions.isOrdinary(expression) && !expression.arguments().isEmpty()) {
             String function = expression.function();
             if (LOOKUPS.contains(function)) {
@@ -184,9 +184,9 @@ public final class TableChooser {
                         conditions.column(expression.argument(0)),
                         function.equals(KeyConditions.IS_VISIBLE)
                                 ? conditions.visible()
-                                : TableChoice.ALL);
+                                : TableChoice.all());
             } else if (function.equals("to_regclass")) {
-                addLookup(expression, conditions.column(expression), TableChoice.ALL);
+                addLookup(expression, conditions.column(expression), TableChoice.all());
             }
         }
     }

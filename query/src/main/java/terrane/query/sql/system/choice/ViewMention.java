@@ -29,12 +29,12 @@ final class ViewMention {
         /// Only those rows matter whose value the other column has too.
         void requireEqual(KeyColumn other) {
             if (role == KeyRole.NO_NAME || other.role == KeyRole.NO_NAME) {
-                mention.narrow(TableChoice.NONE);
+                mention.narrow(TableChoice.none());
             } else if (EnumSet.of(role, other.role)
                     .equals(EnumSet.of(KeyRole.OID, KeyRole.NO_OID))) {
                 // A constant may be 0 too.
                 boolean mayBeZero = role == KeyRole.NO_OID && !other.canNarrow;
-                mention.narrow(mayBeZero ? TableChoice.ALL : TableChoice.NONE);
+                mention.narrow(mayBeZero ? TableChoice.all() : TableChoice.none());
             } else if (role == other.role) {
                 switch (role) {
                     case OID -> addPartner(other, TableChoice.class);

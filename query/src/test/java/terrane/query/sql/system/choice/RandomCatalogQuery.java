@@ -56,8 +56,8 @@ final class RandomCatalogQuery {
     private String item(Named column) {
         return column.kind == 1
                 ? oneOf(
-                                "?;?;?;?;obj_description(?);pg_table_is_visible(?);?::regclass;col_description(?,"
-                                    + " 1);obj_description(? + 1)")
+                                "?;?;?;?;obj_description(?);pg_table_is_visible(?); ?::regclass;"
+                                        + " col_description(?, 1);obj_description(? + 1)")
                         .replace("?", column.text)
                 : column.text;
     }

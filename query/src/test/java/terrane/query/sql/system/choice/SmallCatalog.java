@@ -101,7 +101,13 @@ final class SmallCatalog implements TableLookup, AutoCloseable {
 
     /// The tables of which a plan loads anything.
     List<String> chosen(SelectPlan plan) {
-        var narrowed = Set.of("tables", "columns", "terrane_relations", "terrane_remarks");
+        var narrowed =
+                Set.of(
+                        "tables",
+                        "columns",
+                        "terrane_relations",
+                        "terrane_remarks",
+                        "terrane_key_columns");
         var choices =
                 plan.virtual().stream()
                         .filter(scan -> narrowed.contains(scan.table().table()))

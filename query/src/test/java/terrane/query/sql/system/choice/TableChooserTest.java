@@ -74,7 +74,8 @@ class TableChooserTest {
         for (int seed = 0; seed < count; seed++) {
             String sql = new RandomCatalogQuery(seed).query();
             var plan = catalog.plan(sql);
-            if (plan.virtual().stream().anyMatch(scan -> !scan.choice().equals(TableChoice.ALL))) {
+            if (plan.virtual().stream()
+                    .anyMatch(scan -> !scan.choice().equals(TableChoice.all()))) {
                 narrowed++;
                 assertThat(catalog.rows(plan)).as(sql).isEqualTo(catalog.rowsOverAllTables(plan));
             }
@@ -97,6 +98,7 @@ class TableChooserTest {
     @ValueSource(
             strings = {
                 "oid::regclass = relname) from pg_class",
+                "contains(indexdef, schemaname || '.' || tablename || ' ')) from pg_indexes",
                 "oid::regnamespace = nspname) from pg_namespace",
                 "col_description(objoid, objsubid) = description) from pg_description"
             })

@@ -27,7 +27,7 @@ class TableDirectoryTest {
     void noTwoTablesHaveOneOid() {
         assertThat(
                         DIRECTORY
-                                .logicalTables(TableChoice.ALL)
+                                .logicalTables(TableChoice.all())
                                 .map(TableDirectory.Listing::oid)
                                 .distinct()
                                 .count())
@@ -38,13 +38,13 @@ class TableDirectoryTest {
     void oidDependsOnOtherTablesOnlyWhereHashesMeet() {
         var moved =
                 DIRECTORY
-                        .logicalTables(TableChoice.ALL)
+                        .logicalTables(TableChoice.all())
                         .filter(each ->
                                 TableDirectory.of(
                                                 List.of(each.name()),
                                                 List.<TableName>of(),
                                                 name -> name)
-                                        .views(TableChoice.ALL)
+                                        .views(TableChoice.all())
                                         .noneMatch(each::equals));
 
         assertThat(moved.count()).isBetween(1L, 50L);
@@ -82,7 +82,7 @@ class TableDirectoryTest {
 
     @Test
     void hiddenTableIsNotFoundByItsOid() {
-        var first = DIRECTORY.logicalTables(TableChoice.ALL).findFirst().orElseThrow();
+        var first = DIRECTORY.logicalTables(TableChoice.all()).findFirst().orElseThrow();
         var choice = new TableChoice.WithOids(Set.of(first.oid()));
 
         assertThat(DIRECTORY.logicalTables(choice)).containsExactly(first);
