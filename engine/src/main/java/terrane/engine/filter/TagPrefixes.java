@@ -4,7 +4,6 @@ import terrane.core.scan.RowExpr;
 import terrane.core.scan.SeriesChoice;
 import terrane.core.table.ColumnType;
 import terrane.core.table.TableSchema;
-import terrane.engine.index.SeriesFilter;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +19,11 @@ public final class TagPrefixes {
     /// One condition for each filter that allows only some prefixes of a tag of an ordinary table.
     public static List<SeriesChoice.Condition> of(List<RowExpr> filters, TableSchema schema) {
         var conditions = new ArrayList<SeriesChoice.Condition>();
-        for (var filter : SeriesFilter.hasLabels(schema) ? List.<RowExpr>of() : filters) {
+        for (var filter : filters) {
+            if (filter instanceof RowExpr.TextTest test
+                    && test.relation() == RowExpr.TextRelation.EQUAL) {
+                continue; // the request has it as a predicate too
+            }
             for (var tag : schema.tags()) {
                 var prefixes =
                         tag.type() == ColumnType.STRING ? shortest(of(filter, tag.id())) : ANY;

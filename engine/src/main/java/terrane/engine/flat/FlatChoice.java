@@ -132,8 +132,12 @@ public final class FlatChoice {
         if (file == null) {
             return SeriesChoice.ALL;
         }
+        var prefixes = TagPrefixes.of(filters, request.schema());
+        if (prefixes.isEmpty() || listsFewSeries()) {
+            return SeriesChoice.ALL;
+        }
         var selective = new ArrayList<SeriesChoice.Condition>();
-        for (var condition : TagPrefixes.of(filters, request.schema())) {
+        for (var condition : prefixes) {
             var alone = new SeriesChoice(List.of(condition), Optional.empty());
             if (new SeriesSelector(request.schema(), List.of(), alone, files)
                     .findsFew(file.file().name(), file.path())) {
@@ -141,6 +145,12 @@ public final class FlatChoice {
             }
         }
         return new SeriesChoice(selective, Optional.empty());
+    }
+
+    /// A memtable looks listed values up, but tests all its values for a prefix.
+    private boolean listsFewSeries() throws IOException {
+        var filter = new SeriesFilter(request.schema(), request.tagConditions(), SeriesChoice.ALL);
+        return !filter.isEmpty() && isSelective(filter);
     }
 
     private boolean isSelective(SeriesFilter filter) throws IOException {

@@ -18,6 +18,7 @@ public final class FileIndex {
     /// How many series a page has. It is decoded in about three microseconds.
     static final int PAGE_SERIES = 1 << 10;
 
+    /// See [#hasNarrowPrefixes]. Each file is searched by itself, so its part must be small.
     private static final int NARROW_SHARE = 128;
 
     /// The root alone tells what a search costs.
