@@ -175,10 +175,6 @@ CREATE VIEW information_schema.column_privileges AS
 SELECT '' AS grantee, '' AS table_catalog, '' AS table_schema, '' AS table_name, '' AS column_name,
   '' AS privilege_type, '' AS is_grantable WHERE false;
 
-CREATE VIEW information_schema.table_privileges AS
-SELECT '' AS grantee, '' AS table_catalog, '' AS table_schema, '' AS table_name,
-  '' AS privilege_type, '' AS is_grantable WHERE false;
-
 CREATE VIEW information_schema.optimizer_trace AS
 SELECT '' AS query, '' AS trace, CAST(0 AS BIGINT) AS missing_bytes_beyond_max_mem_size,
   CAST(0 AS BIGINT) AS insufficient_privileges WHERE false;
