@@ -146,7 +146,7 @@ CREATE MACRO has_database_privilege(_user, _database, _privilege) AS allows(_pri
 
 -- Tables. Dropped tables, which information_schema shows in a schema of their own, are left out.
 
-CREATE VIEW pg_catalog.terrane_keys AS
+CREATE VIEW pg_catalog.terrane_key_positions AS
 SELECT table_oid + 2147483648 AS key_oid, table_oid, table_schema, table_name,
   CAST(string_split(key_positions, ',') AS SMALLINT[]) AS positions
 FROM information_schema.terrane_relations WHERE key_positions IS NOT NULL;
@@ -155,6 +155,11 @@ CREATE VIEW pg_catalog.terrane_key_names AS
 SELECT table_oid + 2147483648 AS _id, table_schema AS _schema, table_name AS _table,
   list_transform(from_json(key_names, '["VARCHAR"]'), lambda part: quote_ident(part)) AS _names
 FROM information_schema.terrane_key_columns;
+
+-- No other view reads it, but clients may.
+CREATE VIEW pg_catalog.terrane_keys AS
+SELECT key_oid, table_oid, table_schema, table_name, _names AS names, positions
+FROM pg_catalog.terrane_key_positions JOIN pg_catalog.terrane_key_names ON _id = key_oid;
 
 CREATE VIEW pg_catalog.pg_namespace AS
 SELECT schema_oid(nspname) AS oid, nspname, CAST(10 AS BIGINT) AS nspowner,
@@ -188,7 +193,7 @@ FROM (
     CASE WHEN is_view THEN 'v' ELSE 'r' END AS relkind, column_count AS relnatts
   FROM information_schema.terrane_relations
   UNION ALL SELECT key_oid, table_name || '_pkey', schema_oid(table_schema), 403, false, 'i', len(positions)
-  FROM pg_catalog.terrane_keys) AS relations;
+  FROM pg_catalog.terrane_key_positions) AS relations;
 
 CREATE VIEW pg_catalog.pg_attribute AS
 SELECT attrelid, attname, atttypid, -1 AS attstattarget, type_length(atttypid) AS attlen,
@@ -228,7 +233,7 @@ SELECT key_oid AS indexrelid, table_oid AS indrelid, CAST(len(positions) AS SMAL
   list_transform(positions, lambda position: CAST(0 AS BIGINT)) AS indclass,
   list_transform(positions, lambda position: CAST(0 AS SMALLINT)) AS indoption,
   CAST(NULL AS VARCHAR) AS indexprs, CAST(NULL AS VARCHAR) AS indpred
-FROM pg_catalog.terrane_keys;
+FROM pg_catalog.terrane_key_positions;
 
 CREATE VIEW pg_catalog.pg_constraint AS
 SELECT key_oid AS oid, table_name || '_pkey' AS conname, schema_oid(table_schema) AS connamespace,
@@ -239,7 +244,7 @@ SELECT key_oid AS oid, table_name || '_pkey' AS conname, schema_oid(table_schema
   true AS connoinherit, positions AS conkey, CAST(NULL AS SMALLINT[]) AS confkey,
   CAST(NULL AS BIGINT[]) AS conpfeqop, CAST(NULL AS BIGINT[]) AS conexclop,
   CAST(NULL AS VARCHAR) AS conbin
-FROM pg_catalog.terrane_keys;
+FROM pg_catalog.terrane_key_positions;
 
 CREATE VIEW pg_catalog.terrane_types AS
 SELECT * FROM (VALUES
@@ -291,7 +296,7 @@ FROM information_schema.views;
 CREATE VIEW pg_catalog.pg_indexes AS
 SELECT table_schema AS schemaname, table_name AS tablename, table_name || '_pkey' AS indexname,
   CAST(NULL AS VARCHAR) AS tablespace, pg_get_indexdef(key_oid) AS indexdef
-FROM pg_catalog.terrane_keys;
+FROM pg_catalog.terrane_key_positions;
 
 CREATE VIEW pg_catalog.pg_stat_user_tables AS
 SELECT CAST(table_id AS BIGINT) AS relid, table_schema AS schemaname, table_name AS relname,

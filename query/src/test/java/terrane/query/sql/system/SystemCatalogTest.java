@@ -81,6 +81,7 @@ class SystemCatalogTest {
             select setting from pg_settings where name = 'DateStyle'|[[ISO, MDY]]
             select @@session.auto_increment_increment as a, @@version_comment|[[1, Terrane]]
             with pg_class as (select 7 as relname) select relname from pg_class|[[7]]
+            select table_name, names[2], positions[2] from pg_catalog.terrane_keys|[[cpu, ts, 2]]
             show search_path|[[public]]
             show transaction isolation level|[[read uncommitted]]
             show full tables from `public` like 'c%'|[[cpu, BASE TABLE]]
