@@ -163,7 +163,8 @@ class CardinalityTest {
                                     Answer.cells(session.run(regions).rows().getFirst()).get(1)));
             DeleteSeriesTest.awaitRow(session, "SELECT count(*) FROM (" + regions + ")", "| 2 |");
             assertThat(session.run("EXPLAIN ANALYZE SELECT sum(greptime_value) FROM m0").rows())
-                    .as("both regions have a part")
+                    .as("both regions have a part, and one of them may be moving")
+                    .filteredOn(row -> !row.contains("not used, because"))
                     .hasSize(3);
             assertThat(status(session, form).body()).isEqualTo(before);
         }

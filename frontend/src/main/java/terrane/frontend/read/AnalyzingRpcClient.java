@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
 
 /// Has datanodes report what they do for the requests of one query. The rows of the replies pass
 /// through it as they are.
@@ -42,7 +43,8 @@ final class AnalyzingRpcClient implements RpcClient, AutoCloseable {
     /// @param fetches empty if the format level is too low to ask for them
     /// @param bytes of the replies
     /// @param elapsed until the last reply had arrived
-    /// @param note who has answered, if the session prefers followers
+    /// @param note why the query has not used the replies, and who has answered if the session
+    ///   prefers followers
     record AnalyzedRequest(
             Address address,
             ReadRequest request,
@@ -51,7 +53,14 @@ final class AnalyzingRpcClient implements RpcClient, AutoCloseable {
             long rows,
             long bytes,
             Duration elapsed,
-            Optional<String> note) {}
+            Optional<String> note) {
+
+        AnalyzedRequest unused(String reason) {
+            var text = "not used, because " + reason + note.map(own -> "; " + own).orElse("");
+            return new AnalyzedRequest(
+                    address, request, statistics, fetches, rows, bytes, elapsed, Optional.of(text));
+        }
+    }
 
     AnalyzingRpcClient(RpcClient client, boolean countsFetches, Clock clock) {
         this.countsFetches = countsFetches;
@@ -91,6 +100,8 @@ final class AnalyzingRpcClient implements RpcClient, AutoCloseable {
         private long bytes;
         private Optional<FetchStatistics> fetches = Optional.empty();
         private @Nullable AnalyzedRequest result;
+        private volatile Optional<String> unusedReason = Optional.empty();
+        private boolean wasRead;
 
         AnalyzedStream(
                 Address address,
@@ -105,6 +116,7 @@ final class AnalyzingRpcClient implements RpcClient, AutoCloseable {
 
         @Override
         public synchronized Optional<ScanChunk> next() throws InterruptedException {
+            wasRead = true;
             while (true) {
                 switch (replies.next().orElse(null)) {
                     case null -> {
@@ -143,7 +155,14 @@ final class AnalyzingRpcClient implements RpcClient, AutoCloseable {
             closedNanos = OptionalLong.of(closedNanos.orElseGet(clock::nanos));
         }
 
+        void giveUp(String reason) {
+            unusedReason = Optional.of(unusedReason.orElse(reason));
+        }
+
         synchronized Optional<AnalyzedRequest> result() throws InterruptedException {
+            if (!wasRead) {
+                giveUp("the query went on without it");
+            }
             try {
                 for (int i = 0; result == null && i < UNUSED_PARTS_MAX; i++) {
                     if (next().isEmpty()) {
@@ -153,8 +172,23 @@ final class AnalyzingRpcClient implements RpcClient, AutoCloseable {
             } catch (TerraneException e) {
                 return Optional.empty(); // the query has gone on without this request
             }
-            return Optional.ofNullable(result);
+            return Optional.ofNullable(result)
+                    .map(found -> unusedReason.map(found::unused).orElse(found));
         }
+    }
+
+    /// To be called when an attempt of a statement begins.
+    ///
+    /// @return takes the failure of that attempt, if there is one
+    static Consumer<TerraneException> watchAttempt(RpcClient client) {
+        if (!(client instanceof AnalyzingRpcClient analyzing)) {
+            return _ -> {};
+        }
+        int earlier = analyzing.streams.size();
+        return failure ->
+                analyzing.streams.stream()
+                        .skip(earlier)
+                        .forEach(each -> each.giveUp("the query began again: " + failure.text()));
     }
 
     /// To be called when the query has ended.

@@ -197,6 +197,7 @@ final class SelectRunner {
                     && QueryPlanner.lacksLeader(excluded)) {
                 awaitLeaders(query, atMost);
             }
+            var onFailure = AnalyzingRpcClient.watchAttempt(sources.rpcClient());
             try {
                 execute(plan, session, atMost, sink);
                 windowsFailure.ifPresent(reason ->
@@ -206,6 +207,7 @@ final class SelectRunner {
                                 (other, own) -> own + "; without them, " + other));
                 return plan;
             } catch (TerraneException e) {
+                onFailure.accept(e);
                 boolean isNews =
                         e instanceof NotLeader moved
                                 && moved.hint().filter(sources.cache()::learn).isPresent();
