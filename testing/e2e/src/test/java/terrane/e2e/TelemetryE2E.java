@@ -58,6 +58,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.StringJoiner;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -350,6 +351,35 @@ class TelemetryE2E {
             var tags = found.at("/0/spans/0/tags");
             assertThat(tags.findValuesAsString("key")).containsExactly("price");
             assertThat(tags.findValuesAsString("value")).containsExactly(value);
+        }
+    }
+
+    @Test
+    void jaegerFindsOlderTracesBehindOneWithManySpans() throws Exception {
+        var spans = new StringJoiner(",");
+        for (int i = 1; i <= 100; i++) {
+            spans.add(
+                    """
+                    {"traceId": "%032x", "spanId": "%016x", "startTimeUnixNano": "%d"}
+                    """
+                            .formatted(0xa00 + Math.min(i, 3), i, (i + 1) * 1_000));
+        }
+        var body =
+                """
+                {"resourceSpans": [{"scopeSpans": [{"spans": [%s]}]}]}
+                """
+                        .formatted(spans);
+        assertThat(post("/v1/traces", "application/json", body).status()).isEqualTo(200);
+        var newest = List.of("a03", "a02", "a01");
+        for (int limit = 1; limit <= 4; limit++) {
+            var found =
+                    get(
+                            "/v1/jaeger/api/traces?service=unknown_service&start=2&end=101&limit="
+                                    + limit);
+            assertThat(
+                            found.valueStream()
+                                    .map(each -> each.path("traceID").asString().substring(29)))
+                    .containsExactlyElementsOf(newest.stream().limit(limit).toList());
         }
     }
 

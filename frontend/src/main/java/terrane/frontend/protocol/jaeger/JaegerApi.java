@@ -5,6 +5,8 @@ import terrane.core.Quoting;
 import terrane.core.TerraneException;
 import terrane.core.access.AccessScope;
 import terrane.core.access.Privilege;
+import terrane.core.table.Column;
+import terrane.core.table.ColumnType;
 import terrane.core.table.Table;
 import terrane.core.table.TableName;
 import terrane.core.time.Durations;
@@ -34,6 +36,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.StringJoiner;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -43,6 +46,9 @@ public record JaegerApi(QueryService queries, CatalogCache cache) {
     private static final String PREFIX = "/v1/jaeger/api";
     private static final int TRACES_DEFAULT = 100;
     private static final int TRACES_MAX = 2_000;
+
+    /// A search first expects at most so many spans of a trace to match.
+    private static final int SPANS_PER_TRACE = 32;
 
     /// How far from the searched times the other spans of a trace are looked for.
     private static final long MARGIN_MICROS = Duration.ofHours(1).toSeconds() * 1_000_000;
@@ -93,7 +99,7 @@ public record JaegerApi(QueryService queries, CatalogCache cache) {
     private final class Query {
         private final Session session;
         private final TableName name;
-        private final StringBuilder conditions = new StringBuilder("true");
+        private final StringJoiner conditions = new StringJoiner(" AND ").setEmptyValue("true");
         private final List<SqlValue> parameters = new ArrayList<>();
 
         Query(ApiCall call, String suffix) {
@@ -106,7 +112,7 @@ public record JaegerApi(QueryService queries, CatalogCache cache) {
         }
 
         Query where(String condition, List<String> values) {
-            conditions.append(" AND ").append(condition);
+            conditions.add(condition);
             values.forEach(value -> parameters.add(new SqlValue.Text(value)));
             return this;
         }
@@ -134,13 +140,12 @@ public record JaegerApi(QueryService queries, CatalogCache cache) {
 
         /// Only attributes that some span has are columns.
         void withTag(String key, String value) {
-            var choices =
-                    new ArrayList<>(
-                            List.of(
-                                    key.equals("error")
-                                            ? "(span_status_code = 'STATUS_CODE_ERROR')::VARCHAR ="
-                                                    + " ?"
-                                            : "? IS NULL"));
+            var choices = new StringJoiner(" OR ", "(", ")").setEmptyValue("false");
+            if (key.equals("error") && List.of("true", "false").contains(value)) {
+                choices.add(
+                        "span_status_code %s 'STATUS_CODE_ERROR'"
+                                .formatted(value.equals("true") ? "=" : "<>"));
+            }
             var schema = cache.table(name).map(Table::schema);
             for (var prefix : List.of(OtlpSpans.SPAN, OtlpSpans.RESOURCE, OtlpSpans.SCOPE)) {
                 var siblings =
@@ -148,12 +153,19 @@ public record JaegerApi(QueryService queries, CatalogCache cache) {
                                 .map(each -> each.nameBeside(prefix + key));
                 Stream.concat(Stream.of(prefix + key), siblings)
                         .flatMap(each -> schema.flatMap(known -> known.column(each)).stream())
-                        .forEach(column ->
-                                choices.add(Quoting.name(column.name()) + "::VARCHAR = ?"));
+                        .forEach(column -> choices.add(hasValue(column, value)));
             }
-            where(
-                    "(" + String.join(" OR ", choices) + ")",
-                    Collections.nCopies(choices.size(), value));
+            where(choices.toString(), List.of());
+        }
+
+        /// Without a cast where that is possible, because a scan computes none.
+        private String hasValue(Column column, String value) {
+            var quoted = Quoting.name(column.name());
+            if (column.type().equals(ColumnType.INT64) && value.matches("0|-?[1-9][0-9]{0,17}")) {
+                return quoted + " = " + value;
+            }
+            parameters.add(new SqlValue.Text(value));
+            return quoted + (column.type().equals(ColumnType.STRING) ? " = ?" : "::VARCHAR = ?");
         }
 
         /// @param template in which `%s` stands for the table and the conditions
@@ -234,12 +246,26 @@ public record JaegerApi(QueryService queries, CatalogCache cache) {
                 call.count("limit") == 0
                         ? TRACES_DEFAULT
                         : Math.min(call.count("limit"), TRACES_MAX);
-        var ids =
+        success(call, traces(call, newestTraces(query, limit)));
+    }
+
+    /// The newest spans mostly have enough traces, and are found without reading the older ones.
+    private static List<String> newestTraces(Query query, long limit) throws InterruptedException {
+        long spansMax = limit * SPANS_PER_TRACE;
+        var spans =
+                firstCells(
+                        query.run(
+                                "SELECT trace_id FROM %s ORDER BY \"timestamp\" DESC LIMIT "
+                                        + spansMax));
+        var ids = spans.stream().distinct().limit(limit).toList();
+        if (ids.size() == limit || spans.size() < spansMax) {
+            return ids;
+        }
+        return firstCells(
                 query.run(
                         "SELECT trace_id FROM %s GROUP BY trace_id ORDER BY max(\"timestamp\") DESC"
                                 + " LIMIT "
-                                + limit);
-        success(call, traces(call, firstCells(ids)));
+                                + limit));
     }
 
     /// @param text as Go writes durations, such as `1.5s`
