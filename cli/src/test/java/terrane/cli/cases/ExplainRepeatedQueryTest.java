@@ -26,7 +26,7 @@ class ExplainRepeatedQueryTest {
             var rows =
                     session.runOnce(
                                     "EXPLAIN ANALYZE SELECT max(d) FROM (SELECT v - lag(v) OVER"
-                                        + " (PARTITION BY dc ORDER BY ts) AS d FROM t)")
+                                            + " (PARTITION BY dc ORDER BY ts) AS d FROM t)")
                             .rows();
             assertThat(rows).anyMatch(row -> row.contains(UNUSED + " the query began again"));
             assertThat(usedRegions(rows)).hasSize(2).doesNotHaveDuplicates();

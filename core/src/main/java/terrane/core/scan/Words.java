@@ -14,6 +14,9 @@ import java.util.function.LongConsumer;
 /// script that does not put spaces around its words. Data files hold the hashes of both, so they
 /// must never change.
 public final class Words {
+    /// A search for one of more values or terms uses no filters: each takes a read of each filter.
+    public static final int SEARCHED_TEXTS_MAX = 128;
+
     private static final VarHandle LONG =
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
     private static final long ONES = 0x0101_0101_0101_0101L;

@@ -122,4 +122,11 @@ public record Column(
                 ? "Vector(" + attributes.get(VECTOR) + ")"
                 : type.label();
     }
+
+    /// Whether data files have an index of the words of this column.
+    public boolean hasWordIndex() {
+        return semantic() == Semantic.FIELD
+                && type().equals(ColumnType.STRING)
+                && (attributes().containsKey(FULLTEXT) || attributes().containsKey(SKIPPING));
+    }
 }

@@ -14,7 +14,6 @@ import terrane.engine.series.FileCaches;
 import terrane.engine.series.SeriesRequest;
 import terrane.engine.series.SeriesSelector;
 import terrane.engine.series.SeriesSlice;
-import terrane.engine.text.WordSearch;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -43,6 +42,7 @@ public final class FlatChoice {
     private static final int SERIES_PART = 64;
 
     private final SeriesRequest request;
+    private final SeriesSlice slice;
     private final FileCaches files;
     private long rowCount;
 
@@ -56,6 +56,7 @@ public final class FlatChoice {
     public FlatChoice(SeriesRequest request, SeriesSlice slice, FileCaches files)
             throws IOException {
         this.request = request;
+        this.slice = slice;
         this.files = files;
         if (SeriesFilter.hasLabels(request.schema())) {
             return;
@@ -113,9 +114,7 @@ public final class FlatChoice {
 
     public boolean isFaster() throws IOException {
         var schema = request.schema();
-        if (!hasShortSeries()
-                || request.rowConditions().stream()
-                        .anyMatch(each -> WordSearch.of(each, schema).isPresent())) {
+        if (!hasShortSeries() || slice.isSearchedByWords(request, files)) {
             return false;
         }
         var filter = new SeriesFilter(schema, request.tagConditions(), SeriesChoice.ALL);

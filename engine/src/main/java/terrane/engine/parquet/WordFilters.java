@@ -5,8 +5,6 @@ import org.jspecify.annotations.Nullable;
 import terrane.core.partition.PartitionExpr;
 import terrane.core.scan.Predicate;
 import terrane.core.scan.Words;
-import terrane.core.table.Column;
-import terrane.core.table.ColumnType;
 import terrane.core.table.Literal;
 
 import java.io.IOException;
@@ -38,14 +36,6 @@ public record WordFilters(List<ParquetFooter.Extent> extents, boolean hasParts) 
 
     /// 14 bits for each word: one filter in 300 matches a word that it does not have.
     private static final int WORDS_IN_BLOCK = 34;
-
-    /// Whether data files have filters for this column.
-    public static boolean areKeptFor(Column column) {
-        return column.semantic() == Column.Semantic.FIELD
-                && column.type().equals(ColumnType.STRING)
-                && (column.attributes().containsKey(Column.FULLTEXT)
-                        || column.attributes().containsKey(Column.SKIPPING));
-    }
 
     /// The values or terms of which a row must have at least one, to meet a condition. Empty if the
     /// condition does not say so.

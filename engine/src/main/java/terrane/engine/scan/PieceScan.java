@@ -39,7 +39,6 @@ import terrane.engine.series.SortedSource;
 import terrane.engine.series.WantedSeries;
 import terrane.engine.statistics.ExprRanges;
 import terrane.engine.statistics.RowGroup;
-import terrane.engine.text.WordSearch;
 import terrane.engine.version.HiddenRows;
 import terrane.engine.window.WindowStage;
 
@@ -458,8 +457,9 @@ final class PieceScan {
 
         // Only a merge asks the filters of words.
         boolean hasSearch =
-                series.rowConditions().stream()
-                        .anyMatch(each -> WordSearch.of(each, region.schema()).isPresent());
+                !series.rowConditions().isEmpty()
+                        && RowScanner.slice(part, region.memtables())
+                                .isSearchedByWords(series, files);
         // Memtables of metrics are not sorted into blocks.
         boolean hasRecords = !part.memtables().isEmpty() && SeriesFilter.hasLabels(region.schema());
         if (hasSearch || (hasTexts() && SeriesFilter.hasLabels(region.schema())) || hasRecords) {

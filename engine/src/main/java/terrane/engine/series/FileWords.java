@@ -52,10 +52,7 @@ final class FileWords {
     private boolean mayMatch(int filter) throws IOException {
         if (filter != lastFilter) { // many short series have one filter
             lastFilter = filter;
-            mayLastMatch = true;
-            for (var search : searches) {
-                mayLastMatch = mayLastMatch && search.mayMatch(file.get(), footer, filter);
-            }
+            mayLastMatch = WordSearch.mayAllMatch(searches, file.get(), footer, filter);
         }
         return mayLastMatch;
     }

@@ -86,10 +86,7 @@ final class OpenSlice implements Closeable {
                 !request.rowConditions().isEmpty() && hidesNoRows(request, slice)
                         ? new RowConditions(request)
                         : null;
-        this.searches =
-                request.rowConditions().stream()
-                        .flatMap(condition -> WordSearch.of(condition, request.schema()).stream())
-                        .toList();
+        this.searches = WordSearch.ofAll(request.rowConditions(), request.schema());
     }
 
     /// Whether no row of a memtable replaces or deletes another one.

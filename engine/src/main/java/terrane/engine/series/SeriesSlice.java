@@ -3,7 +3,9 @@ package terrane.engine.series;
 import terrane.core.scan.TimeRange;
 import terrane.engine.manifest.Manifest;
 import terrane.engine.memtable.MemtableSnapshot;
+import terrane.engine.text.WordSearch;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -83,5 +85,24 @@ public record SeriesSlice(
                 files.stream().filter(file -> file.file().times().overlaps(range)).toList(),
                 memtables.stream().filter(memtable -> memtable.times().overlaps(range)).toList(),
                 hasBlocks);
+    }
+
+    /// Whether filters of words probably spare a scan many of these rows. If the words are nearly
+    /// everywhere, a scan that cannot ask filters is faster.
+    public boolean isSearchedByWords(SeriesRequest request, FileCaches caches) throws IOException {
+        var searches = WordSearch.ofAll(request.rowConditions(), request.schema());
+        if (searches.isEmpty()) {
+            return false;
+        }
+        var largest =
+                files().stream().max(Comparator.comparingLong(each -> each.file().rowCount()));
+        if (largest.isEmpty()
+                || memtables().stream()
+                        .anyMatch(each -> each.rowCount() > largest.get().file().rowCount())) {
+            return true;
+        }
+        var path = largest.get().path();
+        return WordSearch.skipMuch(
+                searches, path, caches.footer(largest.get().file().name(), path));
     }
 }

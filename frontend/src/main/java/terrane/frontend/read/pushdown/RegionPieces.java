@@ -91,7 +91,9 @@ public final class RegionPieces implements PieceSource.Parts {
     }
 
     private PieceRequest request(int piece) {
-        var request = limits.apply(pieces.get(piece));
+        var request =
+                IndexedSearches.add(
+                        limits.apply(pieces.get(piece)), pieces.get(piece).table().schema());
         return partitions.containsKey(piece)
                 ? request.withWindows(request.windows().orElseThrow().reported())
                 : request;
