@@ -13,6 +13,7 @@ import terrane.engine.parquet.FileColumn;
 import terrane.engine.parquet.PageLayout;
 import terrane.engine.parquet.ParquetFooter;
 import terrane.engine.series.SeriesRequest;
+import terrane.engine.text.WordSearch;
 
 import java.io.IOException;
 import java.util.BitSet;
@@ -113,17 +114,30 @@ final class PagePlanner {
                                 Blocks.of(keys.toList())),
                         0);
         remote.expect(basic, footer);
+        var samples = wordSamples(footer);
+        if (!samples.isEmpty() && remote.canKeep(samples)) {
+            remote.fetch(samples);
+        }
         var forecast = new RowForecast(wanted, request, fetcher, file, footer, remote);
         if (forecast.searchesIndex() && Blocks.sizeBytes(basic.of(Tier.INDEX)) <= cheapBytes) {
             remote.fetch(basic.of(Tier.INDEX));
         }
         var plan =
-                basic.plus(
-                        forecast.isFlat()
-                                ? flat(file, footer, forecast)
-                                : bySeries(file, footer, forecast));
+                basic.plus(Tier.HEAD, samples)
+                        .plus(
+                                forecast.isFlat()
+                                        ? flat(file, footer, forecast)
+                                        : bySeries(file, footer, forecast));
         fetcher.learned().pages().put(key, plan);
         return plan;
+    }
+
+    /// The filters by which a scan decides whether to ask the others.
+    private BitSet wordSamples(ParquetFooter footer) {
+        return Blocks.of(
+                WordSearch.ofAll(request.rowConditions(), schema).stream()
+                        .flatMap(search -> search.sampledExtents(footer))
+                        .toList());
     }
 
     private Stream<Integer> alwaysRead() {
@@ -166,10 +180,9 @@ final class PagePlanner {
         if (series.areSeries() && isCutByTime(file) && haveSeveralPages(rows, columns)) {
             rows = forecast.ofTimes(rows);
         }
-        rows =
-                first(
-                        forecast.ofWords(isJava ? forecast.ofStatistics(rows, false) : rows),
-                        testsRows);
+        // A merge also asks the filters of rows that statistics rule out.
+        rows = forecast.ofWords(rows);
+        rows = first(isJava ? forecast.ofStatistics(rows, false) : rows, testsRows);
         return pages(footer, ids, new RowForecast.Chosen(rows, series.areSeries()), testsRows)
                 .plus(Tier.HEAD, head)
                 .plus(Tier.COLUMNS, columns);

@@ -215,7 +215,8 @@ final class RowForecast {
                 left = ofWords(left, search.get(), words.get());
             }
         }
-        return left;
+        // A scan may do without filters that skip so little.
+        return 4L * RowStretch.rowCount(left) > 3L * RowStretch.rowCount(rows) ? rows : left;
     }
 
     private List<RowStretch> ofWords(List<RowStretch> rows, WordSearch search, WordFilters words)

@@ -12,6 +12,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// A condition for which the [WordFilters] of a column tell which rows need not be read.
 ///
@@ -47,27 +49,34 @@ public record WordSearch(int columnId, List<long[]> choices, List<long[]> wholeC
                 : texts.stream().map(WordFilters::hashes).toList();
     }
 
-    /// Whether the filters of a file probably leave out a quarter of its rows for some searches.
-    /// That is assumed of a file that is read in ranges, where each filter could take a request.
+    /// Whether some searches probably skip a quarter of the rows of a file.
     public static boolean skipMuch(List<WordSearch> searches, Path path, ParquetFooter footer)
             throws IOException {
         var served =
                 searches.stream().filter(each -> footer.words(each.columnId).isPresent()).toList();
-        if (served.isEmpty() || RangeReader.Served.has(path)) {
-            return !served.isEmpty();
+        if (served.isEmpty()) {
+            return false;
         }
-        int filters = footer.words(served.getFirst().columnId).orElseThrow().extents().size();
-        int samples = Math.min(filters, SAMPLES);
+        int[] samples = samples(footer.words(served.getFirst().columnId).orElseThrow()).toArray();
         int skipped = 0;
         try (var file = RangeReader.open(path)) {
-            for (int i = 0; i < samples; i++) {
-                skipped +=
-                        mayAllMatch(served, file, footer, (2 * i + 1) * filters / (2 * samples))
-                                ? 0
-                                : 1;
+            for (int i = 0; i < samples.length && 4 * skipped < samples.length; i++) {
+                skipped += mayAllMatch(served, file, footer, samples[i]) ? 0 : 1;
             }
         }
-        return 4 * skipped >= samples;
+        return 4 * skipped >= samples.length;
+    }
+
+    /// The filters that [#skipMuch] may read.
+    public Stream<ParquetFooter.Extent> sampledExtents(ParquetFooter footer) {
+        return footer.words(columnId).stream()
+                .flatMap(words -> samples(words).mapToObj(words.extents()::get));
+    }
+
+    private static IntStream samples(WordFilters words) {
+        int filters = words.extents().size();
+        int count = Math.min(filters, SAMPLES);
+        return IntStream.range(0, count).map(i -> (2 * i + 1) * filters / (2 * count));
     }
 
     public static boolean mayAllMatch(

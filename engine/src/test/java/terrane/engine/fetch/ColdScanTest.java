@@ -138,6 +138,17 @@ class ColdScanTest {
                 .isLessThan(20);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void samplesOfFiltersDoNotFetchTheFile(boolean hasShortSeries) throws Exception {
+        var rows = rows(ALL, new Predicate.HasTerm(LINE, List.of("w123456")));
+        var piece = new PieceRequest(rows, List.of(), new PieceRequest.Shape.Filtered());
+
+        var cost = (hasShortSeries ? devices : logs).cost(piece, CACHE_BYTES);
+
+        assertThat(cost.percent()).isLessThan(50);
+    }
+
     @Test
     void statisticsSpareRowGroups() throws Exception {
         assertThat(planned(logs, rows(List.of(NOISE), compare(ID, Operator.GT, 299_000))))
