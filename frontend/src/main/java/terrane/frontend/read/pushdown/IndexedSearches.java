@@ -21,7 +21,6 @@ final class IndexedSearches {
 
     /// Filters above a window do not count: it needs the rows around those that they leave.
     static PieceRequest add(PieceRequest request, TableSchema schema) {
-
         var rows = request.rows();
         var searches =
                 request.windows().map(Windows::filters).orElse(request.filters()).stream()
