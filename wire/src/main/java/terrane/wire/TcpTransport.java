@@ -2,6 +2,7 @@ package terrane.wire;
 
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
@@ -11,7 +12,6 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.SocketChannel;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import io.netty.handler.flush.FlushConsolidationHandler;
@@ -155,7 +155,7 @@ public final class TcpTransport implements Transport {
         var bound =
                 new ServerBootstrap()
                         .group(eventLoops)
-                        .channel(NioServerSocketChannel.class)
+                        .channelFactory((ChannelFactory<ListeningSocket>) ListeningSocket::new)
                         .childHandler(listener)
                         .bind(new InetSocketAddress(bind.host(), bind.port()))
                         .awaitUninterruptibly();
@@ -169,7 +169,7 @@ public final class TcpTransport implements Transport {
                                     Objects.requireNonNullElse(cause.getMessage(), "unknown host")),
                     cause);
         }
-        var socket = (NioServerSocketChannel) bound.channel();
+        var socket = (ListeningSocket) bound.channel();
         listener.opened(socket, new Address(bind.host(), socket.localAddress().getPort()));
         listeners.add(listener);
         return listener;
@@ -222,7 +222,7 @@ public final class TcpTransport implements Transport {
             implements Transport.Listener {
         private final Consumer<Channel> accepted;
         private final Set<TcpChannel> own = ConcurrentHashMap.newKeySet();
-        private volatile @Nullable NioServerSocketChannel listening;
+        private volatile @Nullable ListeningSocket listening;
         private volatile boolean isClosed;
         private volatile @Nullable Address address;
 
@@ -230,7 +230,7 @@ public final class TcpTransport implements Transport {
             this.accepted = accepted;
         }
 
-        void opened(NioServerSocketChannel opened, Address at) {
+        void opened(ListeningSocket opened, Address at) {
             listening = opened;
             address = at;
         }
@@ -275,11 +275,7 @@ public final class TcpTransport implements Transport {
             var open = listening;
             if (listeners.remove(this) && open != null) {
                 own.forEach(TcpChannel::close);
-                open.close().awaitUninterruptibly();
-                // The JDK frees the port when the selector runs next, which is before this task.
-                open.eventLoop()
-                        .schedule(() -> {}, 1, TimeUnit.MILLISECONDS)
-                        .awaitUninterruptibly();
+                open.freePort();
             }
         }
     }
