@@ -13,6 +13,7 @@ import terrane.metasrv.heartbeat.StorageProbe;
 import terrane.metasrv.raft.CatalogStore.Member;
 import terrane.metasrv.raft.FormationDriver;
 import terrane.metasrv.raft.MemberFolder;
+import terrane.metasrv.raft.RaftAddresses;
 import terrane.metasrv.raft.RaftCatalogStore;
 import terrane.metasrv.raft.RaftPace;
 import terrane.metasrv.wal.WalTopics;
@@ -22,9 +23,6 @@ import terrane.wire.message.FrontendRequest;
 import terrane.wire.rpc.RequestHandler;
 import terrane.wire.rpc.RpcPeer;
 
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -48,7 +46,7 @@ final class LoneMetasrv implements AutoCloseable {
 
     LoneMetasrv(Path directory) {
         var loopback = new Address("127.0.0.1", 0);
-        var raft = new Address("127.0.0.1", freePort());
+        var raft = RaftAddresses.next();
         config =
                 new MetasrvServer.Config(
                         List.of(new Member("m0", loopback, loopback, raft)),
@@ -70,14 +68,6 @@ final class LoneMetasrv implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted while the cluster is formed", e);
-        }
-    }
-
-    private static int freePort() {
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        } catch (IOException e) {
-            throw new java.io.UncheckedIOException(e);
         }
     }
 

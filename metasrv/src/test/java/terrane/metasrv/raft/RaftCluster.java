@@ -9,10 +9,6 @@ import terrane.core.catalog.Change;
 import terrane.core.time.SystemClock;
 import terrane.metasrv.raft.CatalogStore.Member;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -60,15 +56,7 @@ final class RaftCluster implements AutoCloseable {
     /// A member that is not part of the group yet.
     static Member member(int number) {
         var unused = new Address("127.0.0.1", number + 1);
-        return new Member("m" + number, unused, unused, new Address("127.0.0.1", freePort()));
-    }
-
-    private static int freePort() {
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return new Member("m" + number, unused, unused, RaftAddresses.next());
     }
 
     void start(Member member) {
