@@ -65,8 +65,11 @@ public record FormatLevel(int number) implements Comparable<FormatLevel> {
     /// Lets the WAL have each label once in a record.
     public static final FormatLevel COMPRESSED_LABELS = new FormatLevel(16);
 
+    /// Lets the windows of pieces have buckets of time.
+    public static final FormatLevel BUCKETS = new FormatLevel(17);
+
     /// The highest level that this program knows.
-    public static final FormatLevel CURRENT = COMPRESSED_LABELS;
+    public static final FormatLevel CURRENT = BUCKETS;
 
     /// What this program tells others as its version. The level is a part of the text, because
     /// every release takes any text there.

@@ -33,4 +33,26 @@ class PieceLevelTest {
             assertThat(ofDays.contains("for each span of")).as(ofDays).isEqualTo(hasSpans);
         }
     }
+
+    @ParameterizedTest
+    @CsvSource({"16, false", "17, true"})
+    void bucketsNeedTheirLevel(int level, boolean hasBuckets, @TempDir Path folder)
+            throws Exception {
+        var cluster = new FakeCluster();
+        cluster.level = new FormatLevel(level);
+        try (var frontend = new FakeFrontend(cluster, folder)) {
+            assertThat(frontend.post("/write?db=public", "cpu,host=a usage=1 7").statusCode())
+                    .isEqualTo(204);
+
+            String plan =
+                    frontend.sql(
+                            "EXPLAIN SELECT sum(usage) OVER (PARTITION BY host,"
+                                + " greptime_timestamp::DATE) FROM cpu WHERE usage > 0");
+
+            assertThat(plan).contains("__piece_0");
+            assertThat(plan.contains("for each host and span of 24h"))
+                    .as(plan)
+                    .isEqualTo(hasBuckets);
+        }
+    }
 }

@@ -199,4 +199,15 @@ final class CaseSession implements AutoCloseable {
             Thread.currentThread().interrupt();
         }
     }
+
+    /// How many rows the regions have sent for a query; -1 unless it is cut.
+    long rowsSent(String query) throws IOException, InterruptedException {
+        var rows = runOnce("EXPLAIN ANALYZE " + query).rows();
+        return rows.getFirst().contains("| PUSHDOWN |")
+                ? rows.stream()
+                        .skip(1)
+                        .mapToLong(row -> Long.parseLong(row.split("\\|", -1)[8].strip()))
+                        .sum()
+                : -1;
+    }
 }

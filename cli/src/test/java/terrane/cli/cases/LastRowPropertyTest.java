@@ -78,6 +78,7 @@ class LastRowPropertyTest {
             dev, arg_max(n, ts) AS n FROM $ GROUP BY dev HAVING n = 28
             dev, last_value(v) AS n FROM $ GROUP BY dev ORDER BY last_value(n), dev LIMIT 5
             count(DISTINCT dev), count(DISTINCT site) FROM $
+            dev, grouping(dev), max(ts) FROM $ GROUP BY dev
             sum(v) FROM # WHERE reverse(dev) < '2'
             sum(v) FROM t WHERE dev IN (SELECT dev FROM # WHERE v < 9)
             site, count(DISTINCT dev) FROM $ GROUP BY ROLLUP (site)
@@ -107,7 +108,7 @@ class LastRowPropertyTest {
             session.execute(INSERT.formatted(0, 0, true) + "; ADMIN flush_table('t')");
             session.execute(INSERT.formatted(1, 0, "d % 10 > 0"));
             for (String query : SMALL) {
-                assertThat(rowsSent(session, sql(query, "true")))
+                assertThat(session.rowsSent(sql(query, "true")))
                         .as(query)
                         .isBetween(1L, DEVICES / 5L);
             }
@@ -151,17 +152,6 @@ class LastRowPropertyTest {
         return "SELECT "
                 + query.replace("#", "(SELECT DISTINCT ON (dev) * FROM $ ORDER BY dev, ts DESC)")
                         .replace("$", "t WHERE " + condition);
-    }
-
-    /// -1 unless it is cut.
-    private static long rowsSent(CaseSession session, String query) throws Exception {
-        var rows = session.runOnce("EXPLAIN ANALYZE " + query).rows();
-        return rows.getFirst().contains("| PUSHDOWN |")
-                ? rows.stream()
-                        .skip(1)
-                        .mapToLong(row -> Long.parseLong(row.split("\\|", -1)[8].strip()))
-                        .sum()
-                : -1;
     }
 
     private void check(CaseSession session, String query) throws Exception {

@@ -115,7 +115,8 @@ public record LastRowPiece(
         return request.filters().contains(IS_LAST)
                 && request.windows()
                         .filter(each ->
-                                each.functions().indexOf(NUMBER) == 0
+                                each.buckets().isEmpty()
+                                        && each.functions().indexOf(NUMBER) == 0
                                         && each.functions().stream()
                                                 .skip(1)
                                                 .allMatch(LastRowPiece::isLastPresent))

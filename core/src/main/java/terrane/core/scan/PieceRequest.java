@@ -14,8 +14,14 @@ import java.util.stream.Stream;
 /// @param rows the columns of the result, and the times and conditions of the rows that count
 /// @param filters all must hold too
 /// @param windows are computed over all rows of these times and conditions, before the filters
+/// @param mayBeCutAgain asks a region to refuse with [WindowBuckets#MANY] if the groups are many
+///   and small. From format level 17 on
 public record PieceRequest(
-        ScanRequest rows, List<RowExpr> filters, Shape shape, Optional<Windows> windows) {
+        ScanRequest rows,
+        List<RowExpr> filters,
+        Shape shape,
+        Optional<Windows> windows,
+        boolean mayBeCutAgain) {
     public PieceRequest {
         filters = List.copyOf(filters);
     }
@@ -24,20 +30,30 @@ public record PieceRequest(
         this(rows, filters, shape, Optional.empty());
     }
 
+    public PieceRequest(
+            ScanRequest rows, List<RowExpr> filters, Shape shape, Optional<Windows> windows) {
+        this(rows, filters, shape, windows, false);
+    }
+
+    /// See [#mayBeCutAgain].
+    public PieceRequest refusable() {
+        return new PieceRequest(rows, filters, shape, windows, true);
+    }
+
     public PieceRequest withRows(ScanRequest others) {
-        return new PieceRequest(others, filters, shape, windows);
+        return new PieceRequest(others, filters, shape, windows, mayBeCutAgain);
     }
 
     public PieceRequest withFilters(List<RowExpr> others) {
-        return new PieceRequest(rows, others, shape, windows);
+        return new PieceRequest(rows, others, shape, windows, mayBeCutAgain);
     }
 
     public PieceRequest withShape(Shape other) {
-        return new PieceRequest(rows, filters, other, windows);
+        return new PieceRequest(rows, filters, other, windows, mayBeCutAgain);
     }
 
     public PieceRequest withWindows(Windows others) {
-        return new PieceRequest(rows, filters, shape, Optional.of(others));
+        return new PieceRequest(rows, filters, shape, Optional.of(others), mayBeCutAgain);
     }
 
     /// Whether it needs what format level 10 has added for window functions.
@@ -92,6 +108,31 @@ public record PieceRequest(
                         .flatMap(RowExpr::parts)
                         .noneMatch(part ->
                                 part instanceof RowExpr.Stored(int id) && !tags.contains(id));
+    }
+
+    /// The tags of groups by tags and the time, which [WindowBuckets] might replace. Further keys
+    /// may be operands of aggregates.
+    ///
+    /// @return in the order of the schema; empty for any other piece
+    public List<Column> bucketTags(TableSchema schema) {
+        var time = new RowExpr.Stored(schema.timeIndex().id());
+        var all =
+                switch (shape) {
+                    case Shape.Grouped(var keys, var spans, _) ->
+                            Stream.concat(keys.stream(), spans.stream().map(_ -> time)).toList();
+                    case Shape.TopOfGroups each ->
+                            Stream.concat(each.keys(), each.spans().stream().map(_ -> time))
+                                    .toList();
+                    case Shape.Top _, Shape.Filtered _ -> List.<RowExpr>of();
+                };
+        var read = all.stream().flatMap(RowExpr::columnIds).toList();
+        return read.contains(time.columnId()) && windows.isEmpty() && !hasRanks()
+                ? schema.tags().stream().filter(tag -> read.contains(tag.id())).toList()
+                : List.of();
+    }
+
+    public boolean hasBuckets() {
+        return windows.flatMap(Windows::buckets).isPresent();
     }
 
     public boolean hasRanks() {
@@ -334,10 +375,15 @@ public record PieceRequest(
                         rows,
                         all.apply(filters),
                         bound,
-                        windows.map(each -> each.withFilters(all.apply(each.filters()))));
+                        windows.map(each -> each.withFilters(all.apply(each.filters()))),
+                        mayBeCutAgain);
         var times = rows.times();
         for (var condition : given.firstFilters()) {
             times = narrow(times, condition, new RowExpr.Stored(timeId));
+        }
+        for (var condition : given.hasBuckets() ? given.filters() : List.<RowExpr>of()) {
+            var passing = narrow(TimeRange.ALL, condition, new RowExpr.Stored(timeId));
+            times = times.intersection(windows.orElseThrow().around(passing));
         }
         return given.withRows(
                 new ScanRequest(rows.columnIds(), times, rows.predicates(), rows.limit()));

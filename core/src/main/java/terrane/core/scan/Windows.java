@@ -6,6 +6,7 @@ import terrane.core.table.MetricTables;
 import terrane.core.table.TableSchema;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /// Window functions over partitions by tags, in order of time. A scan computes them before the rest
@@ -24,7 +25,8 @@ public record Windows(
         List<RowExpr> filters,
         List<Function> functions,
         boolean isReported,
-        List<String> labels) {
+        List<String> labels,
+        Optional<WindowBuckets> buckets) {
     /// The tags of windows with labels.
     public static final List<Integer> SERIES_TAGS =
             List.of(MetricTables.DATA_ID_COLUMN, MetricTables.LABELS_COLUMN);
@@ -44,7 +46,7 @@ public record Windows(
             List<RowExpr> filters,
             List<Function> functions,
             boolean isReported) {
-        this(tagIds, filters, functions, isReported, List.of());
+        this(tagIds, filters, functions, isReported, List.of(), Optional.empty());
     }
 
     /// What is computed of a frame. But for [#COUNT], it is null without a value. The order is part
@@ -157,15 +159,25 @@ public record Windows(
                         .isPresent();
     }
 
+    /// Whether only one row of each bucket reaches the rest.
+    public boolean dropsRows() {
+        return buckets.filter(WindowBuckets::keepsOneRow).isPresent();
+    }
+
+    /// The times that must be read for the functions of the rows of some times.
+    public TimeRange around(TimeRange times) {
+        return buckets.map(each -> each.around(times)).orElse(TimeRange.ALL);
+    }
+
     public Windows withFilters(List<RowExpr> others) {
-        return new Windows(tagIds, others, functions, isReported, labels);
+        return new Windows(tagIds, others, functions, isReported, labels, buckets);
     }
 
     public Windows reported() {
-        return new Windows(tagIds, filters, functions, true, labels);
+        return new Windows(tagIds, filters, functions, true, labels, buckets);
     }
 
     public Windows unreported() {
-        return new Windows(tagIds, filters, functions, false, labels);
+        return new Windows(tagIds, filters, functions, false, labels, buckets);
     }
 }

@@ -386,4 +386,9 @@ final class GroupOutput implements PieceOutput {
     public int seriesGroupCount() {
         return tagGroups.count();
     }
+
+    @Override
+    public int groupCount() {
+        return groups.size();
+    }
 }

@@ -47,5 +47,9 @@ interface PieceOutput {
         return 0;
     }
 
+    default int groupCount() {
+        return 0;
+    }
+
     PieceWorker.Found result() throws IOException;
 }

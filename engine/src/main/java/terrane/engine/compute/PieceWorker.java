@@ -484,6 +484,10 @@ public final class PieceWorker {
         return output.seriesGroupCount();
     }
 
+    public int groupCount() {
+        return output.groupCount();
+    }
+
     public long rowsRead() {
         return rowsRead;
     }

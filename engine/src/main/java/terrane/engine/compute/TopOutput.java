@@ -563,4 +563,9 @@ final class TopOutput implements PieceOutput {
     public int seriesGroupCount() {
         return groups.count();
     }
+
+    @Override
+    public int groupCount() {
+        return heaps.size();
+    }
 }

@@ -11,6 +11,7 @@ import terrane.core.scan.RowExpr;
 import terrane.core.scan.ScanRequest;
 import terrane.core.scan.SeriesChoice;
 import terrane.core.scan.TimeRange;
+import terrane.core.scan.WindowBuckets;
 import terrane.core.scan.Windows;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
@@ -22,6 +23,8 @@ import terrane.engine.flat.FlatRequest;
 import terrane.engine.index.LabelRange;
 import terrane.engine.index.SeriesFilter;
 import terrane.engine.last.LastRowSearch;
+import terrane.engine.memtable.MemtableSnapshot;
+import terrane.engine.memtable.SeriesTable;
 import terrane.engine.merge.RowRanges;
 import terrane.engine.parquet.ParquetFooter;
 import terrane.engine.region.RegionEngine;
@@ -40,11 +43,13 @@ import terrane.engine.series.WantedSeries;
 import terrane.engine.statistics.ExprRanges;
 import terrane.engine.statistics.RowGroup;
 import terrane.engine.version.HiddenRows;
+import terrane.engine.window.BucketChoice;
 import terrane.engine.window.WindowStage;
 
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -254,10 +259,7 @@ final class PieceScan {
         }
         int seriesMax = request.windows().isPresent() ? WINDOW_RANGE_SERIES : RANGE_SERIES;
         var times = request.rows().times();
-        var largest =
-                region.files().stream()
-                        .filter(each -> each.file().times().overlaps(times))
-                        .max(Comparator.comparingLong(each -> each.file().sizeBytes()));
+        var largest = largestFile();
         if (largest.isPresent()) {
             ranges =
                     wanted.selector()
@@ -269,6 +271,12 @@ final class PieceScan {
             }
         }
         return ranges;
+    }
+
+    private Optional<SourceFile> largestFile() {
+        return region.files().stream()
+                .filter(each -> each.file().times().overlaps(request.rows().times()))
+                .max(Comparator.comparingLong(each -> each.file().sizeBytes()));
     }
 
     private void addRangeTasks(List<LabelRange> ranges) {
@@ -602,6 +610,38 @@ final class PieceScan {
                 && computed().rows().limit() == ScanRequest.NO_LIMIT;
     }
 
+    /// See [PieceRequest#mayBeCutAgain].
+    ///
+    /// @param taskCount that this thread has done
+    private void checkGroups(PieceWorker worker, int taskCount) throws IOException {
+        if (!request.mayBeCutAgain() || isFlat || SeriesFilter.hasLabels(region.schema())) {
+            return;
+        }
+        var buckets =
+                new BucketChoice(
+                        region.schema(),
+                        request.bucketTags(region.schema()),
+                        rowCount / threadCount());
+        var done =
+                new BucketChoice.Progress(
+                        rowCount / tasks.size() * taskCount,
+                        worker.groupCount(),
+                        worker.seriesGroupCount());
+        if (buckets.hasSmallGroups(done) && buckets.prefersBuckets(done, typicalSeries())) {
+            throw TerraneException.rejected(ErrorCode.UNSUPPORTED, WindowBuckets.MANY);
+        }
+    }
+
+    private SeriesTable.View typicalSeries() throws IOException {
+        var file = largestFile();
+        return file.isPresent()
+                ? wanted.selector().index(file.get().file().name(), file.get().path()).series()
+                : Collections.max(
+                                region.memtables(),
+                                Comparator.comparingLong(MemtableSnapshot::rowCount))
+                        .series();
+    }
+
     /// What the workers compute.
     private PieceRequest computed() {
         return lastRows == null ? request : lastRows.request();
@@ -633,11 +673,13 @@ final class PieceScan {
             workers.getFirst().expect(hasRanges ? 0 : rowCount / threadCount());
             // Another region may have returned rows of any partition.
             boolean needsAll = windows.filter(Windows::isReported).isPresent();
+            int taskCount = 0;
             for (var task = take(); task != null; task = take()) {
                 var worker = task.isFlat() ? workers.getLast() : workers.getFirst();
                 if (needsAll || worker.wants(task.times())) {
                     task.reading().read(worker);
                 }
+                checkGroups(worker, ++taskCount);
                 if ((hasRounds() && bytes(parts) >= ROUND_BYTES)
                         || (hasRanges && worker.seriesGroupCount() > ROUND_GROUPS)) {
                     break;

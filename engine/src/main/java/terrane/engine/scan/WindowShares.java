@@ -3,10 +3,12 @@ package terrane.engine.scan;
 import terrane.core.HeapLimit;
 import terrane.core.scan.PieceRequest;
 import terrane.core.scan.TimeRange;
+import terrane.core.table.ColumnType;
 import terrane.engine.compute.PieceWorker;
 import terrane.engine.memtable.MemtableSnapshot;
 import terrane.engine.region.RegionEngine;
 import terrane.engine.series.FileCaches;
+import terrane.engine.series.RowCollector;
 import terrane.engine.series.SeriesRequest;
 import terrane.engine.series.SeriesShare;
 import terrane.engine.series.SeriesSlice;
@@ -18,6 +20,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
 
 /// Divides a piece with windows into shares of whole partitions, and reads each over all times.
@@ -36,6 +41,10 @@ final class WindowShares {
     private final List<SeriesSlice> slices = new ArrayList<>();
     private final long rowCount;
     private final long shareBytes;
+
+    /// Of shares that are done. New arrays for each would cost the collector of garbage a fifth of
+    /// the time.
+    private final Queue<RowCollector> spare = new ConcurrentLinkedQueue<>();
 
     /// @param shareBytes about what a thread should hold at a time
     WindowShares(
@@ -107,7 +116,10 @@ final class WindowShares {
 
     /// @return the parts with the hashes of its partitions, if the request asks for these
     List<ScanPart> read(SeriesShare share, PieceWorker worker) throws IOException {
-        var stage = new WindowStage(request, stored);
+        var rows =
+                Objects.requireNonNullElseGet(
+                        spare.poll(), () -> new RowCollector(stored, stored.columns()));
+        var stage = new WindowStage(request, stored, rows);
         var own = share.wanted(wanted.selector());
         boolean isReported = request.windows().orElseThrow().isReported();
         for (var slice : slices) {
@@ -120,6 +132,12 @@ final class WindowShares {
         region.rowsRead().add(stage.rowsRead());
         if (isReported || worker.wants(TimeRange.ALL)) {
             stage.passRest(worker);
+        }
+        // The worker may remember what it has found in an array of texts.
+        if (stored.columns().stream()
+                .noneMatch(each -> each.type().physical() == ColumnType.Physical.BYTES)) {
+            rows.clear();
+            spare.add(rows);
         }
         return isReported ? parts(stage.partitionHashes()) : List.of();
     }

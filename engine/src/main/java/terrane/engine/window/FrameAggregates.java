@@ -18,6 +18,7 @@ import java.util.Optional;
 final class FrameAggregates {
     private final FrameBounds frames;
     private final int count;
+    private final int rowCount;
 
     /// The two parts of a frame.
     private interface Parts {
@@ -27,12 +28,15 @@ final class FrameAggregates {
         void extend(int row);
 
         /// Notes the aggregate of the earlier part from a row on, and of the later part.
+        ///
+        /// @param from counts from the first row of the earlier part
         void note(int from, int row);
     }
 
     FrameAggregates(FrameBounds frames) {
         this.frames = frames;
         this.count = frames.from().length;
+        this.rowCount = frames.rowCount();
     }
 
     /// A region's columns may have changed since the request was made.
@@ -70,10 +74,10 @@ final class FrameAggregates {
     }
 
     private int[] nearestPresent(ColumnValues values, boolean isLater) {
-        int[] nearest = new int[count];
+        int[] nearest = new int[rowCount];
         int last = -1;
-        for (int i = 0; i < count; i++) {
-            int row = isLater ? count - 1 - i : i;
+        for (int i = 0; i < rowCount; i++) {
+            int row = isLater ? rowCount - 1 - i : i;
             last = values.isNull(row) ? last : row;
             nearest[row] = last;
         }
@@ -116,8 +120,8 @@ final class FrameAggregates {
             }
             return counts;
         }
-        int[] before = new int[count + 1];
-        for (int row = 0; row < count; row++) {
+        int[] before = new int[rowCount + 1];
+        for (int row = 0; row < rowCount; row++) {
             before[row + 1] = before[row] + (values.isNull(row) ? 0 : 1);
         }
         Arrays.setAll(counts, row -> before[frames.to()[row]] - before[frames.from()[row]]);
@@ -125,6 +129,7 @@ final class FrameAggregates {
     }
 
     private void slide(Parts parts) {
+        int first = 0;
         int middle = -1;
         int end = 0;
         for (int row = 0; row < count; row++) {
@@ -132,17 +137,18 @@ final class FrameAggregates {
             int to = frames.to()[row];
             if (from > middle) {
                 parts.cut(from, to);
+                first = from;
                 middle = to;
                 end = to;
             }
             while (end < to) {
                 parts.extend(end++);
             }
-            parts.note(from, row);
+            parts.note(from - first, row);
         }
     }
 
-    private static final class Wholes implements Parts {
+    private final class Wholes implements Parts {
         private final Windows.Kind kind;
         private final ColumnValues.Longs values;
         private final long[] results;
@@ -154,7 +160,7 @@ final class FrameAggregates {
             this.kind = kind;
             this.values = values;
             this.results = results;
-            this.earlier = new long[results.length + 1];
+            this.earlier = new long[frames.longest() + 1];
             long ofExtreme = kind == Windows.Kind.MIN ? Long.MAX_VALUE : Long.MIN_VALUE;
             this.neutral = kind == Windows.Kind.SUM ? 0 : ofExtreme;
         }
@@ -173,9 +179,9 @@ final class FrameAggregates {
         @Override
         public void cut(int from, int to) {
             later = neutral;
-            earlier[to] = neutral;
+            earlier[to - from] = neutral;
             for (int row = to - 1; row >= from; row--) {
-                earlier[row] = join(value(row), earlier[row + 1]);
+                earlier[row - from] = join(value(row), earlier[row - from + 1]);
             }
         }
 
@@ -191,7 +197,7 @@ final class FrameAggregates {
     }
 
     /// NaN is greater than all other values.
-    private static final class Reals implements Parts {
+    private final class Reals implements Parts {
         private final Windows.Kind kind;
         private final ColumnValues.Doubles values;
         private final double[] results;
@@ -203,7 +209,7 @@ final class FrameAggregates {
             this.kind = kind;
             this.values = values;
             this.results = results;
-            this.earlier = new double[results.length + 1];
+            this.earlier = new double[frames.longest() + 1];
             double ofExtreme = kind == Windows.Kind.MIN ? Double.NaN : Double.NEGATIVE_INFINITY;
             this.neutral = kind == Windows.Kind.SUM ? 0 : ofExtreme;
         }
@@ -222,9 +228,9 @@ final class FrameAggregates {
         @Override
         public void cut(int from, int to) {
             later = neutral;
-            earlier[to] = neutral;
+            earlier[to - from] = neutral;
             for (int row = to - 1; row >= from; row--) {
-                earlier[row] = join(value(row), earlier[row + 1]);
+                earlier[row - from] = join(value(row), earlier[row - from + 1]);
             }
         }
 
@@ -240,7 +246,7 @@ final class FrameAggregates {
     }
 
     /// A part has a count, a mean and squared deviations. The last place is that of the later part.
-    private static final class Spreads implements Parts {
+    private final class Spreads implements Parts {
         private final ColumnValues.Doubles values;
         private final double[] results;
         private final int[] counts;
@@ -251,7 +257,7 @@ final class FrameAggregates {
         Spreads(ColumnValues.Doubles values, double[] results) {
             this.values = values;
             this.results = results;
-            this.later = results.length + 1;
+            this.later = frames.longest() + 1;
             this.counts = new int[later + 1];
             this.means = new double[later + 1];
             this.squares = new double[later + 1];
@@ -276,9 +282,9 @@ final class FrameAggregates {
         @Override
         public void cut(int from, int to) {
             clear(later);
-            clear(to);
+            clear(to - from);
             for (int row = to - 1; row >= from; row--) {
-                add(row + 1, row, row);
+                add(row - from + 1, row, row - from);
             }
         }
 

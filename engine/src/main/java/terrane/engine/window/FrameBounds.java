@@ -1,13 +1,67 @@
 package terrane.engine.window;
 
+import terrane.core.scan.PieceRequest;
 import terrane.core.scan.Windows;
+
+import java.util.Arrays;
 
 /// The frame of each row of a partition. Neither end ever moves back, and an empty frame ends where
 /// it begins.
 ///
 /// @param from for each row the place of the first row of its frame
 /// @param to the place behind the last one
-record FrameBounds(int[] from, int[] to) {
+/// @param rowCount of the partition; more than the frames if only some rows are passed on
+record FrameBounds(int[] from, int[] to, int rowCount) {
+    FrameBounds(int[] from, int[] to) {
+        this(from, to, from.length);
+    }
+
+    /// One frame for each span with a row.
+    ///
+    /// @param times ascending, and at least one
+    static FrameBounds ofBuckets(PieceRequest.TimeSpans spans, long[] times) {
+        long spanCount = (times[times.length - 1] - times[0]) / spans.length() + 2;
+        int[] starts = new int[(int) Math.min(times.length, spanCount) + 1];
+        int count = 0;
+        long last = Long.MIN_VALUE;
+        for (int row = 0; row < times.length; row++) {
+            if (times[row] > last || row == 0) {
+                // A division takes longer than all else.
+                last =
+                        row > 0 && spans.isInNext(last, times[row])
+                                ? last + spans.length()
+                                : spans.last(times[row]);
+                starts[count++] = row;
+            }
+        }
+        starts[count] = times.length;
+        return new FrameBounds(
+                Arrays.copyOf(starts, count),
+                Arrays.copyOfRange(starts, 1, count + 1),
+                times.length);
+    }
+
+    /// The most rows of one frame.
+    int longest() {
+        int longest = 0;
+        for (int i = 0; i < from.length; i++) {
+            longest = Math.max(longest, to[i] - from[i]);
+        }
+        return longest;
+    }
+
+    /// Cuts the frame of each row at the ends of its bucket.
+    void keepWithin(FrameBounds buckets) {
+        for (int bucket = 0; bucket < buckets.from.length; bucket++) {
+            int first = buckets.from[bucket];
+            int end = buckets.to[bucket];
+            for (int row = first; row < end; row++) {
+                from[row] = Math.max(first, Math.min(end, from[row]));
+                to[row] = Math.max(first, Math.min(end, to[row]));
+            }
+        }
+    }
+
     /// @param times ascending; needed only for a frame by time
     static FrameBounds of(Windows.Frame frame, long[] times, int count) {
         int[] from = new int[count];

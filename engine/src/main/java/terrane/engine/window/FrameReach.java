@@ -2,20 +2,21 @@ package terrane.engine.window;
 
 import terrane.core.scan.Windows;
 
-import java.util.List;
-
 /// How far the frames of some functions reach around a row. So a partition that is too large to
 /// hold can be computed in steps of time.
-record FrameReach(List<Windows.Function> functions) {
+record FrameReach(Windows windows) {
     /// Whether a row needs no rows that are arbitrarily late, and [EarlierRows] can stand for those
     /// that are arbitrarily early.
     boolean isBounded() {
-        return functions.stream()
-                .allMatch(each ->
-                        each.frame().last() != Long.MAX_VALUE
-                                && (each.frame().first() != Long.MIN_VALUE
-                                        || each.kind() != Windows.Kind.SPREAD)
-                                && each.operand().columnIds().noneMatch(Windows::isFunction));
+        return windows.buckets().isPresent()
+                || windows.functions().stream()
+                        .allMatch(each ->
+                                each.frame().last() != Long.MAX_VALUE
+                                        && (each.frame().first() != Long.MIN_VALUE
+                                                || each.kind() != Windows.Kind.SPREAD)
+                                        && each.operand()
+                                                .columnIds()
+                                                .noneMatch(Windows::isFunction));
     }
 
     /// How many of the first rows have all of their frames.
@@ -23,8 +24,12 @@ record FrameReach(List<Windows.Function> functions) {
     /// @param times of the rows, ascending
     /// @param known no row up to this time is missing
     int completeCount(long[] times, long known) {
+        if (windows.buckets().isPresent()) {
+            var spans = windows.buckets().get().spans();
+            return countUpTo(times, Math.subtractExact(spans.of(known + 1), 1));
+        }
         long count = times.length;
-        for (var function : functions) {
+        for (var function : windows.functions()) {
             var frame = function.frame();
             long ahead = Math.max(0, frame.last());
             long own =
@@ -39,9 +44,12 @@ record FrameReach(List<Windows.Function> functions) {
     /// How many of the first rows are at most [EarlierRows] for the rows from one on, and for those
     /// that are yet to come.
     int spareCount(long[] times, int next, long known) {
+        if (windows.buckets().isPresent()) {
+            return next;
+        }
         long count = next;
         long time = next < times.length ? times[next] : known;
-        for (var function : functions) {
+        for (var function : windows.functions()) {
             var frame = function.frame();
             long back =
                     Math.min(

@@ -2,8 +2,11 @@ package terrane.engine.window;
 
 import org.jspecify.annotations.Nullable;
 
+import terrane.core.ErrorCode;
+import terrane.core.TerraneException;
 import terrane.core.rows.ColumnValues;
 import terrane.core.scan.RowExpr;
+import terrane.core.scan.WindowBuckets;
 import terrane.core.scan.Windows;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
@@ -36,6 +39,8 @@ final class PartitionRows {
 
     /// For each run the places of its rows among all; empty if there is one run.
     private final List<int[]> places = new ArrayList<>();
+
+    private @Nullable FrameBounds buckets;
 
     /// What all partitions of a scan have in common.
     ///
@@ -130,6 +135,48 @@ final class PartitionRows {
                 .toList();
     }
 
+    /// The rows that stand for the buckets before a place, with the functions of these buckets.
+    List<SeriesRun> bucketRuns(int to) throws IOException {
+        boolean isLast = layout.windows().buckets().orElseThrow().kept() == WindowBuckets.Kept.LAST;
+        var all = buckets();
+        int found = Arrays.binarySearch(all.to(), to);
+        int[] chosen = new int[found < 0 ? -found - 1 : found + 1];
+        Arrays.setAll(chosen, bucket -> isLast ? all.to()[bucket] - 1 : all.from()[bucket]);
+        if (chosen.length == 0) {
+            return List.of();
+        }
+        var members =
+                runs.stream()
+                        .map(run -> run.among(chosen))
+                        .filter(each -> each.rows().length > 0)
+                        .toList();
+        var kept = new PartitionRows(layout, collected, members, Map.of());
+        for (int i = 0; i < layout.windows().functions().size(); i++) {
+            int id = Windows.columnId(i);
+            int place = layout.request().place(id);
+            var values =
+                    new FrameAggregates(all).compute(layout.windows().function(id), operand(id));
+            kept.columns[place] = Columns.as(layout.request().columns().get(place), values);
+        }
+        return kept.runs(0, chosen.length);
+    }
+
+    private FrameBounds buckets() throws IOException {
+        if (buckets == null) {
+            long[] times = times();
+            long limit =
+                    WindowBuckets.SECONDS_MAX
+                            * layout.request().schema().timeIndex().type().unitsPerSecond();
+            if (times[0] < -limit || times[times.length - 1] > limit) {
+                throw TerraneException.rejected(
+                        ErrorCode.UNSUPPORTED, "a time lies too far from 1970 for buckets");
+            }
+            buckets =
+                    FrameBounds.ofBuckets(layout.windows().buckets().orElseThrow().spans(), times);
+        }
+        return buckets;
+    }
+
     /// Notes what later frames need of the first rows.
     ///
     /// @return for each member how many of its rows these are
@@ -137,7 +184,8 @@ final class PartitionRows {
         var functions = layout.windows().functions();
         for (int i = 0; count > 0 && i < functions.size(); i++) {
             int id = Windows.columnId(i);
-            if (functions.get(i).frame().first() == Long.MIN_VALUE) {
+            if (functions.get(i).frame().first() == Long.MIN_VALUE
+                    && layout.windows().buckets().isEmpty()) {
                 earlier.put(
                         id, EarlierRows.of(earlier.get(id), functions.get(i), operand(id), count));
             }
@@ -165,6 +213,9 @@ final class PartitionRows {
                         function.frame(),
                         function.frame().isByTime() ? times() : new long[0],
                         rows.length);
+        if (layout.windows().buckets().isPresent()) {
+            frames.keepWithin(buckets());
+        }
         var values = operand(column.id());
         var before = earlier.get(column.id());
         return Columns.as(
@@ -232,6 +283,21 @@ final class PartitionRows {
             this.member = member;
             this.own = own;
             this.gathered = own == null ? columns : new ColumnValues[columns.length];
+        }
+
+        /// Its series with only some rows.
+        ///
+        /// @param chosen ascending places among all
+        Member among(int[] chosen) {
+            var mine =
+                    own == null
+                            ? chosen
+                            : Arrays.stream(own)
+                                    .filter(place -> Arrays.binarySearch(chosen, place) >= 0)
+                                    .toArray();
+            int[] left = new int[mine.length];
+            Arrays.setAll(left, i -> rows[mine[i]]);
+            return new Member(member.series(), member.number(), left);
         }
 
         /// How many of its rows lie before a place among all.

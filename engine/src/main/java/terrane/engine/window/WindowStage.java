@@ -116,7 +116,8 @@ public final class WindowStage {
     }
 
     /// @param stored the columns that are read
-    public WindowStage(PieceRequest request, SeriesRequest stored) {
+    /// @param rows of these columns, and empty
+    public WindowStage(PieceRequest request, SeriesRequest stored, RowCollector rows) {
         var windows = request.windows().orElseThrow();
         this.stored = stored;
         this.layout = layout(windows, extend(stored, windows));
@@ -124,13 +125,18 @@ public final class WindowStage {
         var filters = Stream.concat(windows.filters().stream(), ofPartitions).toList();
         this.onTags = all(filters.stream().filter(this::readsOnlyTags));
         this.onRows = all(filters.stream().filter(each -> !readsOnlyTags(each)));
-        this.hasSteps = new FrameReach(windows.functions()).isBounded();
-        this.rows = new RowCollector(stored, stored.columns());
+        this.hasSteps = new FrameReach(windows).isBounded();
+        this.rows = rows;
         this.tagIds = stored.schema().tags().stream().map(Column::id).toList();
         FrameAggregates.check(tagIds.containsAll(windows.tagIds()), windows.tagIds());
         FrameAggregates.check(
                 windows.labels().isEmpty() || windows.tagIds().equals(Windows.SERIES_TAGS),
                 windows.labels());
+        windows.buckets()
+                .ifPresent(each ->
+                        FrameAggregates.check(
+                                each.spans().length() > 0 && each.spans().since() == Long.MIN_VALUE,
+                                each));
         this.seriesKeys = new SeriesKeys(tagIds.size());
         this.partitionKeys = new SeriesKeys(windows.tagIds().size());
     }
@@ -289,7 +295,7 @@ public final class WindowStage {
     ///
     /// @param known all rows up to this time are added, and no others
     public void passComplete(PieceWorker worker, long known) throws IOException {
-        var reach = new FrameReach(layout.windows().functions());
+        var reach = new FrameReach(layout.windows());
         var collected = rows.values();
         int[] kept = new int[rows.count()];
         int keptCount = 0;
@@ -343,9 +349,9 @@ public final class WindowStage {
         return new PartitionRows(layout, collected, members, partition.earlier);
     }
 
-    private static void pass(PartitionRows rows, int from, int to, PieceWorker worker)
-            throws IOException {
-        for (var run : rows.runs(from, to)) {
+    private void pass(PartitionRows rows, int from, int to, PieceWorker worker) throws IOException {
+        // No row of a bucket that is passed on is held.
+        for (var run : layout.windows().dropsRows() ? rows.bucketRuns(to) : rows.runs(from, to)) {
             worker.add(run);
         }
     }

@@ -14,6 +14,7 @@ import terrane.core.scan.PieceRequest;
 import terrane.core.scan.RowExpr;
 import terrane.core.scan.ScanRequest;
 import terrane.core.scan.TimeRange;
+import terrane.core.scan.WindowBuckets;
 import terrane.core.scan.Windows;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
@@ -45,7 +46,7 @@ import java.util.stream.Stream;
 
 /// Random windows give what a plain loop over each frame gives, however little a thread may hold.
 class WindowSharesTest {
-    private static final int ROUNDS = 70;
+    private static final int ROUNDS = 100;
     private static final ColumnType TIME = ColumnType.TIMESTAMP_MILLISECOND;
     private static final TableSchema SCHEMA =
             new TableSchema(
@@ -90,8 +91,14 @@ class WindowSharesTest {
                             random.nextBoolean() ? List.of(1) : List.of(),
                             List.of(),
                             functions,
-                            false);
-            var expected = written.stream().map(row -> expected(row, windows)).toList();
+                            false,
+                            List.of(),
+                            buckets());
+            var expected =
+                    written.stream()
+                            .filter(row -> isKept(row, windows))
+                            .map(row -> expected(row, windows))
+                            .toList();
             for (long shareBytes : new long[] {1_500, 1 << 20}) {
                 assertThat(computed(windows, shareBytes, caches))
                         .as("%s within %d bytes", windows, shareBytes)
@@ -113,11 +120,36 @@ class WindowSharesTest {
                 isText ? ColumnType.STRING : ColumnType.INT64);
     }
 
+    private Optional<WindowBuckets> buckets() {
+        long length = 1 + random.nextInt(random.nextBoolean() ? 20 : 400);
+        var spans = new PieceRequest.TimeSpans(length, random.nextLong(length), Long.MIN_VALUE);
+        var kept = WindowBuckets.Kept.values()[random.nextInt(3)];
+        return Optional.of(new WindowBuckets(spans, kept)).filter(_ -> random.nextBoolean());
+    }
+
+    private List<Row> partition(Row row, Windows windows) {
+        var spans =
+                windows.buckets()
+                        .map(WindowBuckets::spans)
+                        .orElse(new PieceRequest.TimeSpans(Long.MAX_VALUE, 0, 0));
+        long first = row.time() - Math.floorMod(row.time() - spans.phase(), spans.length());
+        return written.stream()
+                .filter(each -> windows.tagIds().isEmpty() || each.host() == row.host())
+                .filter(each -> each.time() >= first && each.time() - first < spans.length())
+                .toList();
+    }
+
+    private boolean isKept(Row row, Windows windows) {
+        return switch (windows.buckets().map(WindowBuckets::kept).orElse(WindowBuckets.Kept.ALL)) {
+            case ALL -> true;
+            case FIRST -> partition(row, windows).getFirst().equals(row);
+            case LAST -> partition(row, windows).getLast().equals(row);
+        };
+    }
+
     private String expected(Row row, Windows windows) {
-        var partition =
-                written.stream()
-                        .filter(each -> windows.tagIds().isEmpty() || each.host() == row.host())
-                        .toList();
+        var partition = partition(row, windows);
+        boolean isWhole = windows.dropsRows();
         int place = partition.indexOf(row);
         var text = new StringBuilder().append(row.time());
         for (var function : windows.functions()) {
@@ -128,7 +160,7 @@ class WindowSharesTest {
                                 frame.isByTime()
                                         ? partition.get(at).time() - row.time()
                                         : at - place;
-                        return distance >= frame.first() && distance <= frame.last();
+                        return isWhole || (distance >= frame.first() && distance <= frame.last());
                     };
             var values =
                     IntStream.range(0, partition.size())

@@ -508,14 +508,22 @@ public final class QueryPlanner {
                 new QueryPlan.Pushdown(
                         cut.get(),
                         leaders,
-                        ability == ScanAbility.TEXTS ? limits.withFewLastRows() : limits));
+                        ability == ScanAbility.TEXTS
+                                ? limits.ofFirstCut(mayHaveBuckets(cut.get()))
+                                : limits));
+    }
+
+    private boolean mayHaveBuckets(CutSelect cut) throws InterruptedException {
+        return cut.mayHaveBuckets() && cache.level().hasIfAvailable(FormatLevel.BUCKETS);
     }
 
     private ParsedQuery<CutSelect> cut(AnalyzedSelect select, ScanAbility ability)
             throws InterruptedException {
         var cut = planner.cut(select, ability);
-        if (cut.query().filter(CutSelect::needsTextLevel).isPresent()
-                && !cache.level().hasIfAvailable(FormatLevel.TEXTS)) {
+        if ((cut.query().filter(CutSelect::needsTextLevel).isPresent()
+                        && !cache.level().hasIfAvailable(FormatLevel.TEXTS))
+                || (cut.query().filter(CutSelect::hasBuckets).isPresent()
+                        && !cache.level().hasIfAvailable(FormatLevel.BUCKETS))) {
             cut = planner.cut(select, ScanAbility.WINDOWS);
         }
         boolean isTooNew =

@@ -13,8 +13,10 @@ import terrane.core.WalOffset;
 import terrane.core.catalog.CatalogObject.SourceOffset;
 import terrane.core.memory.MemoryTurns;
 import terrane.core.scan.LastRowPiece;
+import terrane.core.scan.PieceRequest;
 import terrane.core.scan.ScanRequest;
 import terrane.core.scan.TimeRange;
+import terrane.core.scan.WindowBuckets;
 import terrane.core.table.Table;
 import terrane.core.time.Clock;
 import terrane.core.time.InterruptedOutage;
@@ -57,6 +59,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /// Runs queries. If a region's leader is lost in the middle, the query starts again: it has changed
 /// nothing, and the client has received nothing yet.
@@ -215,13 +218,15 @@ final class SelectRunner {
                         e instanceof NotLeader || e.code() == ErrorCode.REGION_NOT_FOUND;
                 if (sink.hasSent()) {
                     throw e;
-                } else if (ability == ScanAbility.TEXTS && needsLastRows(plan, e, planning)) {
-                    ability = ScanAbility.LAST_ROWS;
+                }
+                var second =
+                        ability == ScanAbility.TEXTS
+                                ? secondCut(plan, e, planning)
+                                : Optional.<ScanAbility>empty();
+                if (second.isPresent()) {
+                    ability = second.get();
                 } else if (QueryPlanner.needsCutWithoutWindows(plan, e)) {
-                    ability =
-                            ability == ScanAbility.LAST_ROWS
-                                    ? ScanAbility.WINDOWS
-                                    : ScanAbility.BASIC;
+                    ability = ability.isSecondCut() ? ScanAbility.WINDOWS : ScanAbility.BASIC;
                     windowsFailure = Optional.of(windowsFailure(plan, e));
                 } else if (QueryPlanner.canContinue(plan.method(), e)) {
                     excluded.put(plan.method(), e.text());
@@ -234,17 +239,32 @@ final class SelectRunner {
         }
     }
 
-    /// Whether pieces that were too large should be cut above their last rows.
-    private static boolean needsLastRows(QueryPlan failed, TerraneException e, Planning planning)
-            throws InterruptedException {
-        return failed.method() == Method.PUSHDOWN
-                && e.code() == ErrorCode.UNSUPPORTED
-                && (e.text().equals(LastRowPiece.MANY)
-                        || (planning.plan(ScanAbility.LAST_ROWS)
-                                        instanceof QueryPlan.Pushdown(var cut, _, _)
-                                && cut.pieces().stream()
-                                        .map(CutSelect.Piece::request)
-                                        .anyMatch(LastRowPiece::hasWindow)));
+    /// How to cut pieces that were too large: above their last rows, or above their buckets.
+    private static Optional<ScanAbility> secondCut(
+            QueryPlan failed, TerraneException e, Planning planning) throws InterruptedException {
+        if (!(failed instanceof QueryPlan.Pushdown(var first, _, _))
+                || e.code() != ErrorCode.UNSUPPORTED) {
+            return Optional.empty();
+        }
+        if (e.text().equals(WindowBuckets.MANY)) {
+            return Optional.of(ScanAbility.BUCKETS);
+        }
+        if (e.text().equals(LastRowPiece.MANY)
+                || requests(planning.plan(ScanAbility.LAST_ROWS))
+                        .anyMatch(LastRowPiece::hasWindow)) {
+            return Optional.of(ScanAbility.LAST_ROWS);
+        }
+        boolean hasBuckets =
+                first.mayHaveBuckets()
+                        && requests(planning.plan(ScanAbility.BUCKETS))
+                                .anyMatch(PieceRequest::hasBuckets);
+        return hasBuckets ? Optional.of(ScanAbility.BUCKETS) : Optional.empty();
+    }
+
+    private static Stream<PieceRequest> requests(QueryPlan plan) {
+        return plan instanceof QueryPlan.Pushdown(var cut, _, _)
+                ? cut.pieces().stream().map(CutSelect.Piece::request)
+                : Stream.empty();
     }
 
     private static String windowsFailure(QueryPlan failed, TerraneException e) {

@@ -3,6 +3,7 @@ package terrane.query.execute;
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.scan.LastRowPiece;
+import terrane.core.scan.WindowBuckets;
 import terrane.duckdb.DuckDatabase;
 import terrane.duckdb.DuckSession;
 import terrane.query.plan.CutSelect;
@@ -167,6 +168,7 @@ public final class CutExecutor {
                             && pieces.getFirst().hasTopOfFields()
                             && !unlimited.getFirst().request().isSelective();
             if (e.code() != ErrorCode.UNSUPPORTED
+                    || e.text().equals(WindowBuckets.MANY)
                     || unlimited.equals(pieces)
                     || isFutile
                     || e.text().equals(LastRowPiece.MANY)) {

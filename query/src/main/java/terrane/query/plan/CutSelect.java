@@ -31,6 +31,16 @@ public record CutSelect(
         return pieces.stream().anyMatch(piece -> piece.request().servesWindows());
     }
 
+    public boolean hasBuckets() {
+        return pieces.stream().anyMatch(piece -> piece.request().hasBuckets());
+    }
+
+    /// See [PieceRequest#bucketTags].
+    public boolean mayHaveBuckets() {
+        return pieces.stream()
+                .anyMatch(piece -> !piece.request().bucketTags(piece.table().schema()).isEmpty());
+    }
+
     public boolean readsLabels() {
         return pieces.stream().anyMatch(piece -> piece.request().readsLabels());
     }

@@ -4,6 +4,7 @@ import terrane.core.Quoting;
 import terrane.core.scan.PieceRequest;
 import terrane.core.scan.PieceRequest.Shape;
 import terrane.core.scan.RowExpr;
+import terrane.core.scan.WindowBuckets;
 import terrane.core.scan.Windows;
 
 import java.time.Duration;
@@ -60,12 +61,21 @@ public record PieceText(CutSelect.Piece piece) {
                                     bound(each.frame().first()),
                                     bound(each.frame().last())));
         }
+        windows.buckets()
+                .filter(WindowBuckets::keepsOneRow)
+                .ifPresent(each ->
+                        functions.addFirst(
+                                "the %s row"
+                                        .formatted(each.kept().name().toLowerCase(Locale.ROOT))));
         return list("; before that ", functions.stream())
                 + list(
                         " for each ",
                         windows.labels().isEmpty()
                                 ? windows.tagIds().stream().map(this::name)
                                 : windows.labels().stream())
+                + list(
+                        " and span of ",
+                        windows.buckets().stream().map(each -> length(each.spans())))
                 + list(" of the rows with ", windows.filters().stream().map(this::text));
     }
 

@@ -35,6 +35,7 @@ import terrane.query.sql.expand.ViewExpansion;
 import terrane.query.sql.flow.FlowPlanner;
 import terrane.query.sql.flow.FlowQuery;
 import terrane.query.sql.json.JsonFields;
+import terrane.query.sql.limit.DistinctOn;
 import terrane.query.sql.parse.TqlQuery;
 import terrane.query.sql.rewrite.Rules;
 import terrane.query.sql.system.CatalogExpansion;
@@ -249,8 +250,11 @@ public final class SelectPlanner {
                                 select.unprinted.scans(),
                                 database.clock().now(),
                                 ability);
-                return new ParsedQuery<>(
-                        Optional.of(cutter.cut(select.tree.orElseThrow().deepCopy())), "");
+                var tree = select.tree.orElseThrow().deepCopy();
+                if (ability == ScanAbility.BUCKETS) {
+                    var _ = DistinctOn.apply(QueryNode.root(tree), cutter.scans(), binder);
+                }
+                return new ParsedQuery<>(Optional.of(cutter.cut(tree)), "");
             });
         } catch (OtherQueryException e) {
             return new ParsedQuery<>(Optional.empty(), e.reason());

@@ -10,6 +10,7 @@ import terrane.core.scan.PieceRequest.SortKey;
 import terrane.core.scan.PieceRequest.Ties;
 import terrane.core.scan.PieceRequest.TimeSpans;
 import terrane.core.scan.RowExpr;
+import terrane.core.scan.WindowBuckets;
 import terrane.core.scan.Windows;
 import terrane.core.table.ColumnType;
 
@@ -27,6 +28,12 @@ final class PieceCodec {
 
     /// The same, with labels behind the windows.
     private static final int LABEL_WINDOWS = 10;
+
+    /// The same, with labels and then buckets behind the windows.
+    private static final int BUCKET_WINDOWS = 13;
+
+    /// Before the windows or the shape: see [PieceRequest#mayBeCutAgain].
+    private static final int REFUSABLE = 14;
 
     private PieceCodec() {}
 
@@ -53,6 +60,9 @@ final class PieceCodec {
     private static void piece(ByteWriter out, PieceRequest piece) {
         RegionRequestCodec.spec(out, piece.rows());
         out.list(piece.filters(), PieceCodec::expression);
+        if (piece.mayBeCutAgain()) {
+            out.u8(REFUSABLE);
+        }
         piece.windows().ifPresent(windows -> windows(out, windows));
         switch (piece.shape()) {
             case Shape.Grouped(var keys, var spans, var partials) -> {
@@ -89,29 +99,51 @@ final class PieceCodec {
     private static PieceRequest piece(ByteReader in) {
         var rows = RegionRequestCodec.spec(in);
         var filters = expressions(in, 0);
-        int tag = in.u8();
-        if (tag != WINDOWS && tag != LABEL_WINDOWS) {
-            return new PieceRequest(rows, filters, shape(in, tag));
+        int first = in.u8();
+        int tag = first == REFUSABLE ? in.u8() : first;
+        var windows = windows(in, tag);
+        return new PieceRequest(
+                rows,
+                filters,
+                shape(in, windows.isPresent() ? in.u8() : tag),
+                windows,
+                first == REFUSABLE);
+    }
+
+    private static Optional<Windows> windows(ByteReader in, int tag) {
+        if (tag != WINDOWS && tag != LABEL_WINDOWS && tag != BUCKET_WINDOWS) {
+            return Optional.empty();
         }
-        var windows =
+        return Optional.of(
                 new Windows(
                         in.list(ByteReader::varint32),
                         expressions(in, 0),
                         in.list(PieceCodec::function),
                         in.bool(),
-                        tag == WINDOWS ? List.of() : in.list(ByteReader::string));
-        return new PieceRequest(rows, filters, shape(in, in.u8()), Optional.of(windows));
+                        tag == WINDOWS ? List.of() : in.list(ByteReader::string),
+                        tag == BUCKET_WINDOWS ? Optional.of(buckets(in)) : Optional.empty()));
+    }
+
+    private static WindowBuckets buckets(ByteReader in) {
+        return new WindowBuckets(spans(in), constant(in, WindowBuckets.Kept.values()));
     }
 
     private static void windows(ByteWriter out, Windows windows) {
-        out.u8(windows.labels().isEmpty() ? WINDOWS : LABEL_WINDOWS)
+        int withoutBuckets = windows.labels().isEmpty() ? WINDOWS : LABEL_WINDOWS;
+        int tag = windows.buckets().isPresent() ? BUCKET_WINDOWS : withoutBuckets;
+        out.u8(tag)
                 .list(windows.tagIds(), (o, id) -> o.varint(id))
                 .list(windows.filters(), PieceCodec::expression)
                 .list(windows.functions(), PieceCodec::function)
                 .bool(windows.isReported());
-        if (!windows.labels().isEmpty()) {
+        if (tag != WINDOWS) {
             out.list(windows.labels(), ByteWriter::string);
         }
+        windows.buckets()
+                .ifPresent(buckets -> {
+                    spans(out, buckets.spans());
+                    constant(out, buckets.kept());
+                });
     }
 
     private static void function(ByteWriter out, Windows.Function function) {

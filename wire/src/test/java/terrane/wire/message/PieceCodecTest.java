@@ -12,6 +12,7 @@ import terrane.core.scan.PieceRequest;
 import terrane.core.scan.RowExpr;
 import terrane.core.scan.ScanRequest;
 import terrane.core.scan.TimeRange;
+import terrane.core.scan.WindowBuckets;
 import terrane.core.scan.Windows;
 import terrane.core.table.ColumnType;
 
@@ -46,7 +47,8 @@ class PieceCodecTest {
                         List.of(label, test),
                         List.of(),
                         true,
-                        List.of("a", "b"));
+                        List.of("a", "b"),
+                        Optional.empty());
         var piece =
                 new PieceRequest(
                                 rows,
@@ -64,6 +66,32 @@ class PieceCodecTest {
 
         assertThat(HexFormat.of().formatHex(out.toBytes()))
                 .endsWith("0a020304020901610a01610301012500010201610162" + "0c010300000701010163");
+        assertThat(MessageCodec.decode(new ByteReader(out.toBytes()))).isEqualTo(request);
+    }
+
+    @Test
+    void bytesOfBucketsNeverChange() {
+        var rows = new ScanRequest(List.of(1), new TimeRange(0, 9), List.of(), 1);
+        var buckets =
+                new WindowBuckets(new PieceRequest.TimeSpans(60, 5, 0), WindowBuckets.Kept.LAST);
+        var windows =
+                new Windows(
+                        List.of(1), List.of(), List.of(), true, List.of(), Optional.of(buckets));
+        var piece = new PieceRequest(rows, List.of(), new PieceRequest.Shape.Filtered());
+        var some =
+                (RegionRequest.Compute) new RandomMessages(1).message(RegionRequest.Compute.class);
+        var request =
+                new RegionRequest.Compute(
+                        some.region(),
+                        some.epoch(),
+                        some.leader(),
+                        List.of(piece.withWindows(windows), piece.refusable()));
+        var out = new ByteWriter();
+        MessageCodec.encode(out, request);
+
+        assertThat(Arrays.toString(WindowBuckets.Kept.values())).startsWith("[ALL, FIRST, LAST");
+        assertThat(HexFormat.of().formatHex(out.toBytes()))
+                .endsWith("0d010100000100780a000203" + "010100120001000e03");
         assertThat(MessageCodec.decode(new ByteReader(out.toBytes()))).isEqualTo(request);
     }
 

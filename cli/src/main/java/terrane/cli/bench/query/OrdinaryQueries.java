@@ -77,6 +77,11 @@ public final class OrdinaryQueries {
             except: SELECT hostname FROM %1$s EXCEPT SELECT hostname FROM %1$s WHERE usage_user > 99
             newest-buckets: SELECT date_trunc('minute', greptime_timestamp) AS minute, \
               avg(usage_user + usage_system) FROM %1$s GROUP BY minute ORDER BY minute DESC LIMIT 5
+            active-hosts: SELECT date_trunc('minute', greptime_timestamp) AS minute, \
+            count(DISTINCT hostname) FROM %1$s GROUP BY minute ORDER BY minute
+            sum-of-averages: SELECT minute, sum(mean) FROM (SELECT hostname, date_trunc('minute', \
+            greptime_timestamp) AS minute, avg(usage_user) AS mean FROM %1$s GROUP BY hostname, \
+            minute) GROUP BY minute ORDER BY minute
             """;
 
     /// The queries by their names, in the order in which they are asked.

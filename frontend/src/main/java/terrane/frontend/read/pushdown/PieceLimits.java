@@ -14,8 +14,10 @@ import terrane.query.plan.CutSelect;
 /// @param rowsMax filtered rows of one piece in one region
 /// @param limitsGroups whether regions are asked to give up at many small groups of series
 /// @param limitsLastRows see [LastRowPiece#FEW]
-public record PieceLimits(long rowsMax, boolean limitsGroups, boolean limitsLastRows) {
-    public static final PieceLimits NONE = new PieceLimits(Long.MAX_VALUE, false, false);
+/// @param limitsBuckets see [PieceRequest#mayBeCutAgain]
+public record PieceLimits(
+        long rowsMax, boolean limitsGroups, boolean limitsLastRows, boolean limitsBuckets) {
+    public static final PieceLimits NONE = new PieceLimits(Long.MAX_VALUE, false, false, false);
 
     /// Why a query ends at [#rowsMax].
     public static final String EXCEEDED =
@@ -40,16 +42,18 @@ public record PieceLimits(long rowsMax, boolean limitsGroups, boolean limitsLast
         return new PieceLimits(
                 select.isNarrowedLate() || select.hasWindows() ? NARROWED_ROWS_MAX : ROWS_MAX,
                 hasOneReader || select.pieces().size() > 1,
+                false,
                 false);
     }
 
-    public PieceLimits withFewLastRows() {
-        return new PieceLimits(rowsMax, limitsGroups, true);
+    /// For a statement that may be cut again.
+    public PieceLimits ofFirstCut(boolean mayHaveBuckets) {
+        return new PieceLimits(rowsMax, limitsGroups, true, mayHaveBuckets);
     }
 
     /// What a region is asked.
     PieceRequest apply(CutSelect.Piece piece) {
-        var request = piece.request();
+        var request = limitsBuckets ? piece.request().refusable() : piece.request();
         if (limitsLastRows
                 && request.windows().isEmpty()
                 && LastRowPiece.of(request, piece.table().schema()).isPresent()) {

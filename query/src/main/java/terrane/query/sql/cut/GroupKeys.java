@@ -11,6 +11,8 @@ import terrane.query.sql.cut.relation.FlatRelation;
 import terrane.query.sql.cut.relation.LabelReads;
 import terrane.query.sql.cut.relation.ScanAbility;
 import terrane.query.sql.cut.relation.Trees;
+import terrane.query.sql.cut.time.GrainFinder;
+import terrane.query.sql.cut.time.TimeGrain;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.Expr.Kind;
 
@@ -39,7 +41,7 @@ final class GroupKeys {
         this.relation = relation;
         this.scope = scope;
         this.builder = builder;
-        this.grains = new GrainFinder(relation, scope.binder(), builder);
+        this.grains = new GrainFinder(relation, scope.binder(), builder::sqlType);
     }
 
     /// Gives a resolved expression one value in each group.

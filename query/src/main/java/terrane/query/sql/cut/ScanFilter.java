@@ -70,7 +70,8 @@ final class ScanFilter {
         for (var condition : Stream.concat(relation.conditions().stream(), own.stream()).toList()) {
             var resolved = condition.resolved();
             // A window needs the rows around those that are left.
-            ranges.add(windows.isPresent() ? TimeRange.ALL : bounds.of(resolved.node()));
+            var times = bounds.of(resolved.node());
+            ranges.add(windows.map(each -> each.around(times)).orElse(times));
             LabelReads.listed(resolved, relation)
                     .filter(this::keepsPartitions)
                     .ifPresent(listed -> {
@@ -237,7 +238,7 @@ final class ScanFilter {
         var read =
                 Stream.concat(
                         columnIds.stream(), request.expressions().flatMap(RowExpr::columnIds));
-        return read.anyMatch(Windows::isFunction)
+        return windows.get().dropsRows() || read.anyMatch(Windows::isFunction)
                 ? request.withWindows(windows.get())
                 : request.withFilters(
                         Stream.concat(windows.get().filters().stream(), filters.stream()).toList());

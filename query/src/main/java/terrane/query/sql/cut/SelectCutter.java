@@ -33,6 +33,7 @@ import tools.jackson.databind.JsonNode;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -74,6 +75,11 @@ public final class SelectCutter {
                                         (scan, _) -> scan,
                                         HashMap::new));
         this.describer = new QueryDescriber(session, trees, this.scans.values());
+    }
+
+    /// By their relations.
+    public Map<String, TableScan> scans() {
+        return Collections.unmodifiableMap(scans);
     }
 
     /// @param tree has the relations of the scans in the places of tables; it is changed
@@ -214,7 +220,7 @@ public final class SelectCutter {
                     .filter(leaf -> isTable(leaf.node()))
                     .forEach(leaf -> inlineSingle(leaf, scope));
         }
-        WindowRewrite.applyToLastRows(select, scans, scope);
+        WindowRewrite.applyToGroups(select, scans, scope);
         var order = new InnerOrder(select, scans, scope);
         order.removeUnused();
         SubqueryMerge.apply(select, scans, scope);

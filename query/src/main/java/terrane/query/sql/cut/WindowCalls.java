@@ -18,6 +18,7 @@ import terrane.query.sql.tree.Expr;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /// Divides calls of window functions into functions of the scan, and expressions over their columns
@@ -67,6 +68,42 @@ final class WindowCalls {
         return Trees.copy(replacement);
     }
 
+    /// The same for an aggregate over the rows of a bucket.
+    Expr cutAggregate(Expr resolved) {
+        unless(!resolved.node().has("export_state"), resolved.function() + " needs all rows");
+        return cut(resolved, resolved);
+    }
+
+    /// A condition that holds in one row of each bucket: the first that meets another.
+    ///
+    /// @param condition resolved
+    Expr isFirst(Optional<Expr> condition) {
+        var counted = condition.map(each -> only(each, ONE, false)).orElse(ONE);
+        Function<Frame, String> count =
+                frame -> add(new Windows.Function(Kind.COUNT, counted, frame, ColumnType.INT64));
+        String sql = count.apply(new Frame(false, Long.MIN_VALUE, 0)) + " = 1";
+        if (condition.isPresent()) {
+            sql += " AND %s = 1".formatted(count.apply(new Frame(false, 0, 0)));
+        }
+        return Trees.copy(scope.binder().parse(sql));
+    }
+
+    /// An operand where a condition holds, and else null.
+    private RowExpr only(Expr condition, RowExpr operand, boolean isReal) {
+        unless(Trees.isFixed(condition, scope.functions()), "a filter needs all rows");
+        return RowExpr.Operation.IF.of(
+                builder.build(condition, ScanType.BOOLEAN), operand, new RowExpr.NullValue(isReal));
+    }
+
+    /// @return the name of its column
+    private String add(Windows.Function function) {
+        if (!functions.contains(function)) {
+            unless(functions.size() < FUNCTIONS_MAX, "it has too many windows");
+            functions.add(function);
+        }
+        return Windows.columnName(functions.indexOf(function));
+    }
+
     private final class Call {
         private final Expr call;
         private final WindowFrames frames;
@@ -83,6 +120,9 @@ final class WindowCalls {
 
         String sql() {
             String name = call.function();
+            if (!call.is(Expr.Kind.WINDOW)) {
+                return ofBucket(name + ":" + call.arguments().size());
+            }
             if (call.isForm("WINDOW_AGGREGATE")) {
                 unless(!skipsNulls, name + " needs all rows");
                 return typed(aggregate(name + ":" + call.arguments().size()));
@@ -99,18 +139,55 @@ final class WindowCalls {
             };
         }
 
+        private Optional<Expr> filter() {
+            return call.node()
+                    .optional(call.is(Expr.Kind.WINDOW) ? "filter_expr" : "filter")
+                    .map(Expr::of);
+        }
+
+        private String ofBucket(String signature) {
+            return switch (signature) {
+                case "first:1" -> atEnd(isAscending() ? Kind.FIRST : Kind.LAST);
+                case "last:1" -> atEnd(isAscending() ? Kind.LAST : Kind.FIRST);
+                case "arg_min_null:2" -> atEndBySecond(Kind.FIRST);
+                case "arg_max_null:2" -> atEndBySecond(Kind.LAST);
+                case "arg_min:2", "argmin:2", "min_by:2" -> atEndBySecond(Kind.FIRST_PRESENT);
+                case "arg_max:2", "argmax:2", "max_by:2" -> atEndBySecond(Kind.LAST_PRESENT);
+                default -> typed(aggregate(signature));
+            };
+        }
+
+        private boolean isAscending() {
+            var orders = call.node().path("order_bys").path("orders");
+            unless(
+                    !orders.isEmpty()
+                            && orders.valueStream()
+                                    .allMatch(order ->
+                                            WindowFrames.isTime(
+                                                    Expr.of(order.path("expression")), relation)),
+                    call.function() + " needs all rows");
+            return !Trees.isDescending(orders.path(0));
+        }
+
+        private String atEndBySecond(Kind kind) {
+            unless(
+                    !call.isOrdered() && WindowFrames.isTime(call.argument(1), relation),
+                    call.function() + " needs all rows");
+            return atEnd(kind);
+        }
+
+        private String atEnd(Kind kind) {
+            unless(filter().isEmpty(), call.function() + " needs all rows");
+            return picked(kind, frames.written());
+        }
+
         private String typed(String value) {
             return "CAST(%s AS %s)".formatted(value, result.name());
         }
 
         /// @return the name of its column
         private String column(Kind kind, RowExpr operand, Frame frame, ColumnType type) {
-            var function = new Windows.Function(kind, operand, frames.ascending(frame), type);
-            if (!functions.contains(function)) {
-                unless(functions.size() < FUNCTIONS_MAX, "it has too many windows");
-                functions.add(function);
-            }
-            return Windows.columnName(functions.indexOf(function));
+            return add(new Windows.Function(kind, operand, frames.ascending(frame), type));
         }
 
         private String rowCount(Frame frame) {
@@ -137,7 +214,10 @@ final class WindowCalls {
         private String picked(boolean isFirst, Frame frame) {
             var earliest = skipsNulls ? Kind.FIRST_PRESENT : Kind.FIRST;
             var latest = skipsNulls ? Kind.LAST_PRESENT : Kind.LAST;
-            var kind = isFirst == frames.isDescending() ? latest : earliest;
+            return picked(isFirst == frames.isDescending() ? latest : earliest, frame);
+        }
+
+        private String picked(Kind kind, Frame frame) {
             var value = call.argument(0);
             var field = field(value).filter(column -> SqlType.of(column.type()).equals(result));
             if (field.isPresent()) {
@@ -211,13 +291,7 @@ final class WindowCalls {
         }
 
         private String reduced(Kind kind, RowExpr operand, boolean isReal, ColumnType type) {
-            var counted = operand;
-            if (call.node().has("filter_expr")) {
-                var condition =
-                        builder.build(Expr.of(call.node().path("filter_expr")), ScanType.BOOLEAN);
-                counted =
-                        RowExpr.Operation.IF.of(condition, operand, new RowExpr.NullValue(isReal));
-            }
+            var counted = filter().map(each -> only(each, operand, isReal)).orElse(operand);
             return column(kind, counted, frames.written(), type);
         }
     }

@@ -25,7 +25,7 @@ record WindowFrames(Expr call, FlatRelation relation, Binder binder) {
     }
 
     /// The rules order a frame by RANGE over nanoseconds by their number.
-    private static boolean isTime(Expr key, FlatRelation relation) {
+    static boolean isTime(Expr key, FlatRelation relation) {
         var time = isCounted(key) ? key.argument(0) : key;
         return relation.stored(time)
                 .filter(column -> column.semantic() == Column.Semantic.TIMESTAMP)

@@ -3,9 +3,9 @@ package terrane.query.sql.cut;
 import static terrane.query.plan.OtherQueryException.unless;
 
 import terrane.core.scan.ScanRequest;
+import terrane.core.scan.WindowBuckets;
 import terrane.core.scan.Windows;
 import terrane.core.table.Column;
-import terrane.core.table.ColumnType;
 import terrane.core.table.Table;
 import terrane.query.plan.OtherQueryException;
 import terrane.query.plan.TableScan;
@@ -42,9 +42,6 @@ final class WindowRewrite {
     /// They are made only if all windows can be computed.
     private final List<Runnable> changes = new ArrayList<>();
 
-    /// As in [Windows].
-    private record Partitions(List<Integer> tagIds, List<String> labels) {}
-
     private WindowRewrite(
             QueryNode select, FlatRelation relation, Map<String, TableScan> scans, CutScope scope) {
         this.select = select;
@@ -78,22 +75,24 @@ final class WindowRewrite {
         }
     }
 
-    /// As [#apply], for the SELECTs of a [LastRowPattern]. Their scans number the rows of each
-    /// partition from the last, and keep the number 1.
-    static void applyToLastRows(QueryNode select, Map<String, TableScan> scans, CutScope scope) {
-        if (!scope.ability().has(ScanAbility.LAST_ROWS)
-                || select.kind() != QueryNode.Kind.SELECT_NODE) {
+    /// As [#apply], for the SELECTs of a [LastRowPattern] or a [BucketPattern], once their pieces
+    /// have been too large.
+    static void applyToGroups(QueryNode select, Map<String, TableScan> scans, CutScope scope) {
+        if (!scope.ability().isSecondCut() || select.kind() != QueryNode.Kind.SELECT_NODE) {
             return;
         }
         RowNumbers.noteBound(select);
-        subqueries(select).forEach(query -> applyToLastRows(query, scans, scope));
+        subqueries(select).forEach(query -> applyToGroups(query, scans, scope));
         try {
             FlatRelation.of(select.from(), scans, scope.binder())
                     .filter(relation ->
                             scope.windowed(relation.scan()).isEmpty()
                                     && !select.node().has("sample"))
-                    .ifPresent(relation ->
-                            new WindowRewrite(select, relation, scans, scope).rewriteLastRows());
+                    .map(relation -> new WindowRewrite(select, relation, scans, scope))
+                    .ifPresent(
+                            scope.ability() == ScanAbility.LAST_ROWS
+                                    ? WindowRewrite::rewriteLastRows
+                                    : WindowRewrite::rewriteBuckets);
         } catch (OtherQueryException e) {
             // It is cut as any other.
         }
@@ -107,16 +106,29 @@ final class WindowRewrite {
                 .filter(query -> query.commonTables().isEmpty());
     }
 
+    /// The only window, if the statement keeps only its number 1.
+    private Optional<Expr> firstNumber() {
+        return RowNumbers.onlyWindow(select)
+                .filter(window ->
+                        RowNumbers.bound(window, select, relation).equals(Optional.of(1L)));
+    }
+
+    private void rewriteBuckets() {
+        var calls = new WindowCalls(relation, scope, List.of());
+        var pattern = new BucketPattern(select, relation, scope, calls);
+        var found = firstNumber().map(pattern::numbered).orElseGet(pattern::grouped);
+        var partitions = WindowPartitions.of(found.keys(), found.kept(), relation, scope);
+        unless(partitions.buckets().isPresent(), "it has no buckets of time");
+        changes.addAll(found.changes());
+        finish(partitions.with(calls.functions()), 0);
+    }
+
+    /// The scan numbers the rows of each partition from the last, and keeps the number 1.
     private void rewriteLastRows() {
         var pattern = new LastRowPattern(select, relation, scope);
-        var found =
-                RowNumbers.onlyWindow(select)
-                        .filter(window ->
-                                RowNumbers.bound(window, select, relation).equals(Optional.of(1L)))
-                        .map(pattern::numbered)
-                        .orElseGet(pattern::grouped);
+        var found = firstNumber().map(pattern::numbered).orElseGet(pattern::grouped);
         unless(
-                found.keys().stream().allMatch(WindowRewrite::isExactTag),
+                found.keys().stream().allMatch(WindowPartitions::isExactTag),
                 "a partition is not by tags");
         changes.addAll(found.changes());
         var tagIds = found.keys().stream().map(Column::id).sorted().toList();
@@ -138,11 +150,7 @@ final class WindowRewrite {
         var partitions =
                 Stream.concat(
                                 resolved.stream().map(this::partitions),
-                                below.stream()
-                                        .map(scan ->
-                                                new Partitions(
-                                                        scan.windows().tagIds(),
-                                                        scan.windows().labels())))
+                                below.stream().map(scan -> WindowPartitions.of(scan.windows())))
                         .distinct()
                         .toList();
         unless(partitions.size() == 1, "windows have different partitions");
@@ -157,10 +165,7 @@ final class WindowRewrite {
             var replacement = calls.cut(call, resolved.get(i));
             changes.add(() -> call.become(replacement));
         }
-        var by = partitions.getFirst();
-        finish(
-                new Windows(by.tagIds(), List.of(), calls.functions(), false, by.labels()),
-                known.size());
+        finish(partitions.getFirst().with(calls.functions()), known.size());
     }
 
     /// @param known how many of the functions the scan had before
@@ -180,35 +185,9 @@ final class WindowRewrite {
         replaceScan(scan, known);
     }
 
-    private Partitions partitions(Expr call) {
-        var keys = call.node().path("partitions");
-        var labels =
-                keys.valueStream()
-                        .flatMap(key -> LabelReads.name(Expr.of(key), relation).stream())
-                        .toList();
-        return labels.isEmpty() || labels.size() < keys.size()
-                ? new Partitions(partitionTags(call), List.of())
-                : new Partitions(Windows.SERIES_TAGS, labels.stream().distinct().sorted().toList());
-    }
-
-    private List<Integer> partitionTags(Expr call) {
-        return call.node()
-                .path("partitions")
-                .valueStream()
-                .map(key -> relation.stored(Expr.of(key)).filter(WindowRewrite::isExactTag))
-                .map(tag ->
-                        tag.orElseThrow(
-                                () -> new OtherQueryException("a partition is not by tags")))
-                .map(Column::id)
-                .distinct()
-                .sorted()
-                .toList();
-    }
-
-    /// The two zeros are one value for DuckDB.
-    private static boolean isExactTag(Column column) {
-        return column.semantic() == Column.Semantic.TAG
-                && column.type().physical() != ColumnType.Physical.DOUBLE;
+    private WindowPartitions partitions(Expr call) {
+        var keys = call.node().path("partitions").valueStream().map(Expr::of).toList();
+        return WindowPartitions.of(keys, WindowBuckets.Kept.ALL, relation, scope);
     }
 
     /// Takes the conditions out of the tree that must be tested before the windows.

@@ -32,6 +32,13 @@ public final class DistinctOn {
     public static Optional<QueryNode> rewrite(
             QueryNode statement, Map<String, TableScan> scans, Binder binder) {
         var root = statement.copy();
+        return apply(root, scans, binder) ? Optional.of(root) : Optional.empty();
+    }
+
+    /// The same in place.
+    ///
+    /// @return whether it has changed
+    public static boolean apply(QueryNode root, Map<String, TableScan> scans, Binder binder) {
         boolean isChanged = false;
         for (var select : QueryNode.within(root.node())) {
             if (!targets(select).isEmpty() && onlyProjects(select, binder.functions())) {
@@ -39,7 +46,7 @@ public final class DistinctOn {
                 isChanged |= relation.isPresent() && replace(select, relation.get(), binder);
             }
         }
-        return isChanged ? Optional.of(root) : Optional.empty();
+        return isChanged;
     }
 
     private static List<Expr> targets(QueryNode select) {

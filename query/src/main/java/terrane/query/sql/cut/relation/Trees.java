@@ -291,4 +291,27 @@ public final class Trees {
     public static boolean isDescending(JsonNode order) {
         return order.path("type").asString("").equals("DESCENDING");
     }
+
+    public static void removeDistinct(QueryNode select) {
+        var distinct = modifier(select, "DISTINCT_MODIFIER").orElseThrow();
+        if (select.node().withArray("modifiers").removeIf(distinct::equals).isEmpty()) {
+            select.node().remove("modifiers");
+        }
+    }
+
+    /// Whether each row lies in one group, and nothing asks for `GROUPING()`.
+    public static boolean hasPlainGroups(QueryNode select) {
+        return select.node().path("group_sets").size() <= 1
+                && !select.isRange()
+                && results(select).stream()
+                        .flatMap(Trees::parts)
+                        .noneMatch(part -> part.isForm("GROUPING_FUNCTION"));
+    }
+
+    /// For a SELECT that gets one row of each group, and has no aggregates any more.
+    public static void removeGroups(QueryNode select) {
+        select.having().forEach(condition -> addCondition(select, condition));
+        select.node().remove(List.of("having", "group_expressions", "group_sets"));
+        select.node().put("aggregate_handling", "STANDARD_HANDLING");
+    }
 }

@@ -3,7 +3,6 @@ package terrane.query.sql.cut.subquery;
 import terrane.query.plan.TableScan;
 import terrane.query.sql.cut.relation.CutScope;
 import terrane.query.sql.cut.relation.Projection;
-import terrane.query.sql.cut.relation.ScanAbility;
 import terrane.query.sql.cut.relation.Trees;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.Expr.Kind;
@@ -64,9 +63,7 @@ public final class InnerOrder {
 
     /// `DISTINCT ON` leaves an order behind that nobody has asked for.
     private boolean sortsLastRows() {
-        return scope.ability().has(ScanAbility.LAST_ROWS)
-                && select.isOrdered()
-                && !select.hasGroups();
+        return scope.ability().isSecondCut() && select.isOrdered() && !select.hasGroups();
     }
 
     private boolean ignoresOrder(Expr part) {

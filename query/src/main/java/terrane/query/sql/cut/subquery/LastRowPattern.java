@@ -80,19 +80,12 @@ public final class LastRowPattern {
             check(!relation.name().equals(FlatRelation.OWN));
             select.items().forEach(item -> keys.add(column(item)));
         }
-        changes.add(() -> {
-            if (select.node()
-                    .withArray("modifiers")
-                    .removeIf(distinct.orElseThrow()::equals)
-                    .isEmpty()) {
-                select.node().remove("modifiers");
-            }
-        });
+        changes.add(() -> Trees.removeDistinct(select));
         return found(_ -> false);
     }
 
     private Found aggregated() {
-        check(select.node().path("group_sets").size() <= 1 && !select.isRange());
+        check(Trees.hasPlainGroups(select));
         for (var key : select.groups()) {
             keys.add(column(Trees.itemAt(select, key).orElse(key)));
         }
@@ -140,11 +133,7 @@ public final class LastRowPattern {
             changes.add(() -> call.become(value));
         }
         select.items().forEach(this::checkAlias);
-        changes.add(() -> {
-            select.having().forEach(condition -> Trees.addCondition(select, condition));
-            select.node().remove(List.of("having", "group_expressions", "group_sets"));
-            select.node().put("aggregate_handling", "STANDARD_HANDLING");
-        });
+        changes.add(() -> Trees.removeGroups(select));
     }
 
     /// Whether it is its first argument in the last row. A constant would be a position in ORDER

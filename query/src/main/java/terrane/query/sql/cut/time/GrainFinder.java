@@ -1,4 +1,4 @@
-package terrane.query.sql.cut;
+package terrane.query.sql.cut.time;
 
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
@@ -17,10 +17,11 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /// Recognizes the functions that put the time index into buckets, as the rules have written them.
-final class GrainFinder {
+public final class GrainFinder {
     private static final long MICRO = 1_000;
 
     /// DuckDB's `time_bucket` counts from Monday, 3 January 2000.
@@ -73,7 +74,7 @@ final class GrainFinder {
 
     private final FlatRelation relation;
     private final Binder binder;
-    private final RowExprBuilder types;
+    private final Function<Expr, SqlType> types;
 
     /// The time index in another form.
     ///
@@ -98,14 +99,14 @@ final class GrainFinder {
         }
     }
 
-    GrainFinder(FlatRelation relation, Binder binder, RowExprBuilder types) {
+    public GrainFinder(FlatRelation relation, Binder binder, Function<Expr, SqlType> types) {
         this.relation = relation;
         this.binder = binder;
         this.types = types;
     }
 
     /// @return empty if the outermost function of a resolved expression is no such function
-    Optional<TimeGrain> find(Expr expression) {
+    public Optional<TimeGrain> find(Expr expression) {
         try {
             if (expression.is(Kind.CAST) && expression.typeName().equalsIgnoreCase("DATE")) {
                 return of(expression.child(), Optional.of(TimeGrain.of(ChronoUnit.DAYS)));
@@ -149,7 +150,7 @@ final class GrainFinder {
     }
 
     /// DuckDB would round nanoseconds.
-    private Optional<TimeGrain> of(Expr time, Optional<TimeGrain> grain) {
+    Optional<TimeGrain> of(Expr time, Optional<TimeGrain> grain) {
         return grain.flatMap(
                 own -> view(time).filter(view -> !view.hasNanos()).map(view -> view.of(own)));
     }
@@ -184,13 +185,13 @@ final class GrainFinder {
         return binder.value(name).map(ZoneId::of);
     }
 
-    private Optional<Long> number(Expr constant) {
+    Optional<Long> number(Expr constant) {
         return constant.digits().or(() -> binder.value(constant)).map(Long::parseLong);
     }
 
     private Optional<Long> origin(Expr time) {
         return Optional.of(time)
-                .filter(_ -> !relation.hasForeignName(time) && types.sqlType(time).isTimestamp())
+                .filter(_ -> !relation.hasForeignName(time) && types.apply(time).isTimestamp())
                 .flatMap(_ -> number(Expr.call("epoch_us", time.cast("TIMESTAMP"))))
                 .map(micros -> Math.multiplyExact(micros, MICRO));
     }
@@ -271,6 +272,16 @@ final class GrainFinder {
         };
     }
 
+    /// Whether it is the time index, at most in another unit or in a zone with one offset.
+    boolean isEven(Expr time) {
+        return view(time)
+                .filter(view ->
+                        view.grid().isEmpty()
+                                && view.zone().stream()
+                                        .allMatch(zone -> zone.getRules().isFixedOffset()))
+                .isPresent();
+    }
+
     private Optional<View> plain(Expr time) {
         return view(time).filter(view -> view.zone().isEmpty() && !view.hasNanos());
     }
@@ -285,7 +296,7 @@ final class GrainFinder {
         return Optional.of(interval)
                 .filter(_ ->
                         !interval.has(Kind.COLUMN_REF)
-                                && types.sqlType(interval).equals(SqlType.INTERVAL))
+                                && types.apply(interval).equals(SqlType.INTERVAL))
                 .flatMap(_ -> number(Expr.call("__months", interval)))
                 .filter(months -> months == 0)
                 .flatMap(_ -> number(Expr.call("epoch_us", interval)))

@@ -1,4 +1,4 @@
-package terrane.query.sql.cut;
+package terrane.query.sql.cut.time;
 
 import terrane.core.scan.PieceRequest;
 import terrane.core.table.ColumnType;
@@ -13,13 +13,13 @@ import java.util.stream.Stream;
 ///
 /// @param phase a time at which a span begins, from 0 to before `length`
 /// @param isZoned whether it holds only from [#STANDARD_TIMES] on
-record TimeGrain(long length, long phase, boolean isZoned) {
+public record TimeGrain(long length, long phase, boolean isZoned) {
     /// Since then the offsets of zones are whole minutes, and nearly all quarter hours.
     private static final Instant STANDARD_TIMES = Instant.parse("1980-01-01T00:00:00Z");
 
     private static final long SECOND = 1_000_000_000L;
 
-    static final TimeGrain EXACT = of(1, 0);
+    public static final TimeGrain EXACT = of(1, 0);
 
     static TimeGrain of(long length, long origin) {
         return new TimeGrain(length, Math.floorMod(origin, length), false);
@@ -30,7 +30,7 @@ record TimeGrain(long length, long phase, boolean isZoned) {
     }
 
     /// Spans within which two expressions have one value each.
-    TimeGrain and(TimeGrain other) {
+    public TimeGrain and(TimeGrain other) {
         long common = gcd(gcd(length, other.length), phase - other.phase);
         return new TimeGrain(common, phase % common, isZoned || other.isZoned);
     }
@@ -68,7 +68,7 @@ record TimeGrain(long length, long phase, boolean isZoned) {
     }
 
     /// In the unit of a time index.
-    PieceRequest.TimeSpans spans(ColumnType type) {
+    public PieceRequest.TimeSpans spans(ColumnType type) {
         long unit = SECOND / type.unitsPerSecond();
         return length % unit != 0
                 ? new PieceRequest.TimeSpans(1, 0, Long.MIN_VALUE)

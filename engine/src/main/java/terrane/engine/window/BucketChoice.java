@@ -1,0 +1,64 @@
+package terrane.engine.window;
+
+import terrane.core.table.Column;
+import terrane.core.table.TableSchema;
+import terrane.engine.memtable.SeriesTable;
+import terrane.engine.memtable.SeriesTable.TagView;
+
+import java.util.List;
+import java.util.function.ToIntFunction;
+
+/// Decides from the first tasks of a thread whether groups by tags and time are so small that
+/// [WindowBuckets] would be faster.
+///
+/// @param tags see [terrane.core.scan.PieceRequest#bucketTags]
+/// @param rowCount about how many rows the thread will read
+public record BucketChoice(TableSchema schema, List<Column> tags, long rowCount) {
+    private static final int GROUPS_MIN = 1 << 13;
+
+    /// To hash a group, send it and hash it again takes as long as to collect so many rows.
+    private static final int GROUP_ROWS_MAX = 40;
+
+    /// With fewer for each value of the tags, later files may only fill the same groups.
+    private static final int BUCKETS_MIN = 4;
+
+    /// A refusal drops at most one part in so many of the work.
+    private static final int PARTS_MIN = 3;
+
+    /// What a thread has done so far.
+    ///
+    /// @param tagGroupCount how many values of the tags its groups have
+    public record Progress(long rowCount, int groupCount, int tagGroupCount) {}
+
+    /// As [#prefersBuckets], if no other series will come to these groups.
+    public boolean hasSmallGroups(Progress done) {
+        return !tags.isEmpty()
+                && done.groupCount() > GROUPS_MIN
+                && done.groupCount() / BUCKETS_MIN >= done.tagGroupCount()
+                && done.rowCount() / GROUP_ROWS_MAX < done.groupCount()
+                && done.rowCount() <= rowCount / PARTS_MIN;
+    }
+
+    /// @param series of a large source
+    public boolean prefersBuckets(Progress done, SeriesTable.View series) {
+        return prefersBuckets(
+                done,
+                series.count(),
+                tag -> series.tag(tag.id()).map(TagView::valueCount).orElse(0));
+    }
+
+    boolean prefersBuckets(Progress done, int seriesCount, ToIntFunction<Column> valueCounts) {
+        return hasSmallGroups(done)
+                && done.rowCount() * laterSeries(seriesCount, valueCounts) / GROUP_ROWS_MAX
+                        < done.groupCount();
+    }
+
+    /// At most how many times as many series the groups will have in the end. Series come in the
+    /// order of their tags, so a group by the first tags has all at once.
+    private long laterSeries(int seriesCount, ToIntFunction<Column> valueCounts) {
+        if (tags.equals(schema.tags().subList(0, tags.size()))) {
+            return 1;
+        }
+        return seriesCount / tags.stream().mapToInt(valueCounts).reduce(1, Math::max);
+    }
+}
