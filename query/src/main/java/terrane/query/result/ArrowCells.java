@@ -162,15 +162,17 @@ public final class ArrowCells {
         };
     }
 
+    public static long unitsPerSecond(TimeStampVector times) {
+        return switch (((ArrowType.Timestamp) times.getField().getType()).getUnit()) {
+            case SECOND -> 1L;
+            case MILLISECOND -> 1_000L;
+            case MICROSECOND -> 1_000_000L;
+            case NANOSECOND -> 1_000_000_000L;
+        };
+    }
+
     public static Instant instant(TimeStampVector times, int row) {
-        var type = (ArrowType.Timestamp) times.getField().getType();
-        long units =
-                switch (type.getUnit()) {
-                    case SECOND -> 1L;
-                    case MILLISECOND -> 1_000L;
-                    case MICROSECOND -> 1_000_000L;
-                    case NANOSECOND -> 1_000_000_000L;
-                };
+        long units = unitsPerSecond(times);
         long value = times.get(row);
         return Instant.ofEpochSecond(
                 Math.floorDiv(value, units),

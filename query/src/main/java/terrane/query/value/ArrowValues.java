@@ -33,7 +33,6 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /// Converts the values in Arrow's vectors for an INSERT.
@@ -56,32 +55,82 @@ public final class ArrowValues {
                 (index, from, to) -> {
                     var column = columns.get(index);
                     var vector = rows.getVector(index);
-                    boolean fits =
-                            types.get(index).type().equals(column.type().label())
-                                    && (column.nullable() || vector.getNullCount() == 0);
-                    IntFunction<TypedValue> cast =
-                            row ->
-                                    InsertRows.convert(
-                                            Assignment.ofComputed(
-                                                    value(vector, row), column.type()),
+                    boolean isSameType = types.get(index).type().equals(column.type().label());
+                    return Optional.of(nulls(vector, from, to))
+                            .filter(nulls -> column.nullable() || nulls.isEmpty())
+                            .flatMap(nulls ->
+                                    Optional.of(vector)
+                                            .filter(_ -> isSameType)
+                                            .flatMap(_ -> copy(vector, column, nulls, from, to))
+                                            .or(() -> convert(vector, column, nulls, from, to)))
+                            .orElseGet(() ->
+                                    InsertRows.column(
                                             column,
-                                            now);
-                    return Optional.of(vector)
-                            .filter(_ -> fits)
-                            .flatMap(_ -> copy(vector, column, from, to))
-                            .orElseGet(() -> InsertRows.column(column, cast, from, to));
+                                            row -> cast(vector, row, column, now),
+                                            from,
+                                            to));
                 });
     }
 
-    /// Takes the most common types without an object for each value.
-    private static Optional<ColumnValues> copy(
-            FieldVector vector, Column column, int from, int to) {
+    /// Takes any value, or says why it does not fit.
+    static TypedValue cast(FieldVector vector, int row, Column column, ZonedDateTime now) {
+        return InsertRows.convert(
+                Assignment.ofComputed(value(vector, row), column.type()), column, now);
+    }
+
+    private static BitSet nulls(FieldVector vector, int from, int to) {
         var nulls = new BitSet();
         if (vector.getNullCount() > 0) {
             IntStream.range(0, to - from)
                     .filter(row -> vector.isNull(from + row))
                     .forEach(nulls::set);
         }
+        return nulls;
+    }
+
+    /// @return empty unless [ArrowNumbers] reads all values
+    private static Optional<ColumnValues> convert(
+            FieldVector vector, Column column, BitSet nulls, int from, int to) {
+        var validity = validity(nulls, to - from);
+        var type = column.type();
+        try {
+            return switch (type.physical()) {
+                case LONG ->
+                        ArrowNumbers.longs(vector, type)
+                                .map(reader -> {
+                                    long[] values = new long[to - from];
+                                    Arrays.setAll(
+                                            values,
+                                            row ->
+                                                    nulls.get(row)
+                                                            ? 0
+                                                            : reader.applyAsLong(from + row));
+                                    return new ColumnValues.Longs(
+                                            column.id(), type, validity, values);
+                                });
+                case DOUBLE ->
+                        ArrowNumbers.doubles(vector, type)
+                                .map(reader -> {
+                                    double[] values = new double[to - from];
+                                    Arrays.setAll(
+                                            values,
+                                            row ->
+                                                    nulls.get(row)
+                                                            ? 0
+                                                            : reader.applyAsDouble(from + row));
+                                    return new ColumnValues.Doubles(
+                                            column.id(), type, validity, values);
+                                });
+                case BYTES -> Optional.empty();
+            };
+        } catch (ArithmeticException e) {
+            return Optional.empty();
+        }
+    }
+
+    /// Takes the most common types without an object for each value.
+    private static Optional<ColumnValues> copy(
+            FieldVector vector, Column column, BitSet nulls, int from, int to) {
         return switch (vector) {
             case BigIntVector _, TimeStampVector _ -> {
                 long[] values = new long[to - from];
