@@ -47,7 +47,7 @@ class PieceLevelTest {
             String plan =
                     frontend.sql(
                             "EXPLAIN SELECT sum(usage) OVER (PARTITION BY host,"
-                                + " greptime_timestamp::DATE) FROM cpu WHERE usage > 0");
+                                    + " greptime_timestamp::DATE) FROM cpu WHERE usage > 0");
 
             assertThat(plan).contains("__piece_0");
             assertThat(plan.contains("for each host and span of 24h"))

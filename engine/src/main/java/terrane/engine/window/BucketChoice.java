@@ -19,6 +19,9 @@ public record BucketChoice(TableSchema schema, List<Column> tags, long rowCount)
     /// To hash a group, send it and hash it again takes as long as to collect so many rows.
     private static final int GROUP_ROWS_MAX = 40;
 
+    /// A row takes so many times as long if the series of its group must be merged by time.
+    private static final int MERGE_COST = 2;
+
     /// With fewer for each value of the tags, later files may only fill the same groups.
     private static final int BUCKETS_MIN = 4;
 
@@ -48,17 +51,12 @@ public record BucketChoice(TableSchema schema, List<Column> tags, long rowCount)
     }
 
     boolean prefersBuckets(Progress done, int seriesCount, ToIntFunction<Column> valueCounts) {
+        int valueCount = tags.stream().mapToInt(valueCounts).reduce(1, Math::max);
+        long seriesOfGroup = tags.equals(schema.tags()) ? 1 : Math.max(1, seriesCount / valueCount);
+        // Series come in the order of their tags, so a group by the first tags has had all of them.
+        boolean isComplete = tags.equals(schema.tags().subList(0, tags.size()));
+        long rows = done.rowCount() * (isComplete ? 1 : seriesOfGroup);
         return hasSmallGroups(done)
-                && done.rowCount() * laterSeries(seriesCount, valueCounts) / GROUP_ROWS_MAX
-                        < done.groupCount();
-    }
-
-    /// At most how many times as many series the groups will have in the end. Series come in the
-    /// order of their tags, so a group by the first tags has all at once.
-    private long laterSeries(int seriesCount, ToIntFunction<Column> valueCounts) {
-        if (tags.equals(schema.tags().subList(0, tags.size()))) {
-            return 1;
-        }
-        return seriesCount / tags.stream().mapToInt(valueCounts).reduce(1, Math::max);
+                && rows * (seriesOfGroup > 1 ? MERGE_COST : 1) / GROUP_ROWS_MAX < done.groupCount();
     }
 }

@@ -289,15 +289,18 @@ final class PartitionRows {
         ///
         /// @param chosen ascending places among all
         Member among(int[] chosen) {
-            var mine =
-                    own == null
-                            ? chosen
-                            : Arrays.stream(own)
-                                    .filter(place -> Arrays.binarySearch(chosen, place) >= 0)
-                                    .toArray();
-            int[] left = new int[mine.length];
-            Arrays.setAll(left, i -> rows[mine[i]]);
-            return new Member(member.series(), member.number(), left);
+            int[] left = new int[own == null ? chosen.length : Math.min(own.length, chosen.length)];
+            int count = 0;
+            int next = 0;
+            for (int place : chosen) {
+                while (own != null && next < own.length - 1 && own[next] < place) {
+                    next++;
+                }
+                if (own == null || own[next] == place) {
+                    left[count++] = rows[place];
+                }
+            }
+            return new Member(member.series(), member.number(), Arrays.copyOf(left, count));
         }
 
         /// How many of its rows lie before a place among all.
