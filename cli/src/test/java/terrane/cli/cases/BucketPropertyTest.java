@@ -19,8 +19,10 @@ class BucketPropertyTest {
             """
             INSERT INTO t (dev, site, part, ts, v, n, msg)
             SELECT nullif('d' || d, 'd5'), 's' || d %% 3, r %% 2,
-              TIMESTAMP '1969-12-31 20:00:00' + to_seconds(r * 70 - (r %% 3 = 0)::INT * 65 + d %% 7),
-              (d * 31 + r * r + x) %% 1000 / 4.0, nullif((d + r + x) %% 5, 0), nullif('m' || r %% 9, 'm0')
+              TIMESTAMP '1969-12-31 20:00:00'
+                + to_seconds(r * 70 - (r %% 3 = 0)::INT * 65 + d %% 7),
+              (d * 31 + r * r + x) %% 1000 / 4.0, nullif((d + r + x) %% 5, 0),
+              nullif('m' || r %% 9, 'm0')
             FROM range(80) a(d), range(720) b(r), (SELECT %d AS x) WHERE %s
             """;
 

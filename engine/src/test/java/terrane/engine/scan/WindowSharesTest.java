@@ -121,9 +121,9 @@ class WindowSharesTest {
     }
 
     private Optional<WindowBuckets> buckets() {
-        long length = 1 + random.nextInt(random.nextBoolean() ? 20 : 400);
+        long length = 1L + random.nextInt(random.nextBoolean() ? 20 : 400);
         var spans = new PieceRequest.TimeSpans(length, random.nextLong(length), Long.MIN_VALUE);
-        var kept = WindowBuckets.Kept.values()[random.nextInt(3)];
+        var kept = List.of(WindowBuckets.Kept.values()).get(random.nextInt(3));
         return Optional.of(new WindowBuckets(spans, kept)).filter(_ -> random.nextBoolean());
     }
 
