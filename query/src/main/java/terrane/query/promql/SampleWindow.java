@@ -2,6 +2,7 @@ package terrane.query.promql;
 
 import static terrane.core.scan.SampleSink.ABSENT;
 import static terrane.core.scan.SampleSink.isAbsent;
+import static terrane.query.promql.window.Statistics.LONG_WINDOW;
 
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,7 @@ import terrane.query.promql.histogram.PromAnnotations;
 import terrane.query.promql.histogram.StepSink;
 import terrane.query.promql.thinning.ThinnedWindow;
 import terrane.query.promql.window.PaneWindows;
+import terrane.query.promql.window.SlidingFunction;
 import terrane.query.promql.window.Statistics;
 
 import java.util.Arrays;
@@ -28,8 +30,8 @@ import java.util.TreeSet;
 /// Computes a [Rollup] while the samples of series arrive in pieces. Between its pieces, a series
 /// keeps only the samples of windows that are not complete. For one thread.
 final class SampleWindow {
-    /// A function over more samples takes long enough to look for an interrupt first.
-    private static final int LONG_WINDOW = 1_024;
+    /// How far the samples of a scan are assumed to lie apart.
+    private static final long SCRAPE_MILLIS = 15_000;
 
     /// Of an entry of a sorted set.
     private static final int BREAK_BYTES = 64;
@@ -52,6 +54,9 @@ final class SampleWindow {
 
     /// Computes the series without histograms, if the windows are long.
     private final @Nullable PaneWindows panes;
+
+    /// Computes windows that overlap much.
+    private final @Nullable SlidingFunction sliding;
 
     /// Whether the function looks at no other sample of a window than the last.
     private final boolean needsOnlyLast;
@@ -103,12 +108,23 @@ final class SampleWindow {
         }
     }
 
-    SampleWindow(Rollup rollup, QueryMemory memory, PromAnnotations annotations) {
-        this(rollup, memory, annotations, ThinnedTimes.NONE);
+    /// @param sampleMillis how far the samples lie apart
+    SampleWindow(
+            Rollup rollup, QueryMemory memory, PromAnnotations annotations, long sampleMillis) {
+        this(rollup, memory, annotations, ThinnedTimes.NONE, sampleMillis);
     }
 
     SampleWindow(
             Rollup rollup, QueryMemory memory, PromAnnotations annotations, ThinnedTimes thinned) {
+        this(rollup, memory, annotations, thinned, SCRAPE_MILLIS);
+    }
+
+    private SampleWindow(
+            Rollup rollup,
+            QueryMemory memory,
+            PromAnnotations annotations,
+            ThinnedTimes thinned,
+            long sampleMillis) {
         this.rollup = rollup;
         this.annotations = annotations;
         this.memory = memory;
@@ -126,7 +142,11 @@ final class SampleWindow {
             steps--;
         }
         this.thinnedSteps = steps;
-        this.panes = steps == 0 ? PaneWindows.of(rollup, memory, results).orElse(null) : null;
+        this.panes =
+                steps == 0
+                        ? PaneWindows.of(rollup, sampleMillis, memory, results).orElse(null)
+                        : null;
+        this.sliding = SlidingFunction.of(rollup, memory, this::value).orElse(null);
     }
 
     /// @param metric its name, for warnings
@@ -245,6 +265,9 @@ final class SampleWindow {
         memory.add(-16L * times.length);
         times = NO_TIMES;
         values = NO_VALUES;
+        if (sliding != null) {
+            sliding.release();
+        }
     }
 
     private void select(Progress series) {
@@ -303,11 +326,7 @@ final class SampleWindow {
         long before = rollup.before();
         int limit = series.histograms == null ? count : count + 1;
         int step = findWindows(series.nextStep, known - margin(series), limit);
-        if (rollup.function() == RollupFunction.RATE && rollup.edges() == Edges.PLAIN) {
-            computeRates(series.nextStep, step);
-        } else {
-            computeOthers(series.nextStep, step);
-        }
+        computeFloats(series.nextStep, step);
         if (series.nextStep < thinnedSteps) {
             correctThinned(series, Math.min(step, thinnedSteps));
         }
@@ -372,6 +391,42 @@ final class SampleWindow {
             endSamples[step] = to;
         }
         return step;
+    }
+
+    private void computeFloats(int firstStep, int endStep) {
+        var function = rollup.function();
+        boolean readsOnlyEnds =
+                !hasResets
+                        && (function == RollupFunction.RATE || function == RollupFunction.INCREASE);
+        if (sliding != null && !readsOnlyEnds && slide(sliding, firstStep, endStep)) {
+            return;
+        }
+        if (function == RollupFunction.RATE && rollup.edges() == Edges.PLAIN) {
+            computeRates(firstStep, endStep);
+        } else {
+            computeOthers(firstStep, endStep);
+        }
+    }
+
+    /// @return false if the windows overlap too little, and are not computed
+    private boolean slide(SlidingFunction function, int firstStep, int endStep) {
+        long total = 0;
+        int longest = 0;
+        for (int step = firstStep; step < endStep; step++) {
+            total += endSamples[step] - firstSamples[step];
+            longest = Math.max(longest, endSamples[step] - firstSamples[step]);
+        }
+        int distinct = total == 0 ? 0 : endSamples[endStep - 1] - firstSamples[firstStep];
+        if (!function.isWorthwhile(endStep - firstStep, total, distinct)) {
+            return false;
+        }
+        function.begin(times, values, longest);
+        for (int step = firstStep; step < endStep; step++) {
+            int from = firstSamples[step];
+            int to = endSamples[step];
+            results[step] = from >= to ? ABSENT : function.value(from, to, step);
+        }
+        return true;
     }
 
     /// Most queries ask for this. The loop calls nothing that the compiler cannot put into it.
@@ -559,10 +614,8 @@ final class SampleWindow {
         int first = behind(from, end - rollup.range());
         int changes = 0;
         for (int i = Math.max(from + 1, first); i < to; i++) {
-            boolean isSame =
-                    values[i] == values[i - 1]
-                            || (Double.isNaN(values[i]) && Double.isNaN(values[i - 1]));
-            changes += (isResetsOnly ? values[i] < values[i - 1] : !isSame) ? 1 : 0;
+            boolean isChange = Statistics.differ(values[i - 1], values[i]);
+            changes += (isResetsOnly ? values[i] < values[i - 1] : isChange) ? 1 : 0;
         }
         return first >= to ? ABSENT : changes;
     }

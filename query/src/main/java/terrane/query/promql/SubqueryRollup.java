@@ -58,7 +58,7 @@ final class SubqueryRollup implements StepSpans.Receiver {
         this.rollup = rollup;
         this.inner = inner;
         this.memory = memory;
-        this.window = new SampleWindow(rollup, memory, annotations);
+        this.window = new SampleWindow(rollup, memory, annotations, inner.interval());
     }
 
     @Override

@@ -85,7 +85,7 @@ class LongWindowTest {
 
     private double[] compute(Rollup rollup, RawSeries series, boolean hasPanes) {
         try (var memory = new QueryMemory(limiter)) {
-            var window = new SampleWindow(rollup, memory, new PromAnnotations());
+            var window = new SampleWindow(rollup, memory, new PromAnnotations(), MINUTE);
             var result = memory.series(Labels.EMPTY, false, rollup.ends().count());
             long held = memory.heldBytes();
             var progress = window.begin("", result, !hasPanes);

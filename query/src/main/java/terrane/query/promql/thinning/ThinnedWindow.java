@@ -7,6 +7,7 @@ import terrane.core.scan.ThinnedTimes;
 import terrane.query.promql.PromExpr.Edges;
 import terrane.query.promql.Rollup;
 import terrane.query.promql.RollupFunction;
+import terrane.query.promql.window.PlainFunction;
 
 import java.util.NavigableSet;
 
@@ -27,11 +28,6 @@ public record ThinnedWindow(
         int count,
         NavigableSet<Long> markers,
         PlainFunction plain) {
-    /// The function of the rollup over some samples.
-    public interface PlainFunction {
-        double value(int from, int to, long end, int step);
-    }
-
     /// @param result from the samples within the window
     /// @param near and `nearEnd`: where these samples probably begin and end
     public double correct(int step, double result, int near, int nearEnd) {

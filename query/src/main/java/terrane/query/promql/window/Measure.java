@@ -83,7 +83,7 @@ sealed interface Measure {
         }
 
         private static int between(double one, double next) {
-            return one == next || (Double.isNaN(one) && Double.isNaN(next)) ? 0 : 1;
+            return Statistics.differ(one, next) ? 1 : 0;
         }
 
         @Override

@@ -8,13 +8,10 @@ import org.jspecify.annotations.Nullable;
 import terrane.query.promql.PromExpr.Edges;
 import terrane.query.promql.QueryMemory;
 import terrane.query.promql.Rollup;
-import terrane.query.promql.RollupFunction;
 import terrane.query.promql.histogram.StepSink;
 
 import java.time.Duration;
-import java.util.EnumSet;
 import java.util.Optional;
-import java.util.Set;
 
 /// Computes a [Rollup] of floats over long windows. The starts and ends of all windows cut time
 /// into *panes*, and a series keeps a [Summary] for each pane of one window. For one thread.
@@ -22,16 +19,10 @@ public final class PaneWindows {
     /// A shorter window has so few samples that it is read faster than its panes are joined.
     private static final long RANGE_MILLIS_MIN = Duration.ofMinutes(30).toMillis();
 
-    /// These mostly look at two samples of a window, so they need long panes or a very long window
-    /// to gain.
-    private static final Set<RollupFunction> OF_ENDS =
-            EnumSet.of(
-                    RollupFunction.RATE,
-                    RollupFunction.INCREASE,
-                    RollupFunction.DELTA,
-                    RollupFunction.COUNT_OVER_TIME);
+    /// With fewer in a pane, the samples themselves take less memory and [time][SlidingFunction].
+    private static final int PANE_SAMPLES_MIN = 8;
 
-    private static final long LONG_PANE_MILLIS = Duration.ofMinutes(2).toMillis();
+    /// From here on, samples that come much more often than expected could be too many to keep.
     private static final long VERY_LONG_MILLIS = Duration.ofHours(6).toMillis();
 
     private final Rollup rollup;
@@ -46,18 +37,18 @@ public final class PaneWindows {
         this.results = results;
     }
 
+    /// @param sampleMillis how far samples are expected to lie apart
     /// @param results room for a value of each step
     /// @return empty if panes are not possible, or not worth it
-    public static Optional<PaneWindows> of(Rollup rollup, QueryMemory memory, double[] results) {
+    public static Optional<PaneWindows> of(
+            Rollup rollup, long sampleMillis, QueryMemory memory, double[] results) {
         long range = rollup.range();
         boolean isWorthwhile =
                 range >= RANGE_MILLIS_MIN
                         && rollup.edges() == Edges.PLAIN
-                        && (!OF_ENDS.contains(rollup.function())
-                                || range
-                                        >= Math.min(
-                                                VERY_LONG_MILLIS,
-                                                LONG_PANE_MILLIS * panesOfWindow(rollup)));
+                        && (range >= VERY_LONG_MILLIS
+                                || range / panesOfWindow(rollup) / PANE_SAMPLES_MIN
+                                        >= sampleMillis);
         return isWorthwhile
                 ? Measure.kind(rollup.function())
                         .map(kind -> new PaneWindows(rollup, kind, memory, results))

@@ -7,6 +7,9 @@ public final class Statistics {
     /// Values are multiplied by this if their sum overflows although their mean does not.
     public static final double SCALE = 0x1p-32;
 
+    /// A function over more samples takes long enough to look for an interrupt first.
+    public static final int LONG_WINDOW = 1_024;
+
     /// What is left after so many bad pivots is sorted.
     private static final int SELECTION_ROUNDS_MAX = 40;
 
@@ -79,8 +82,18 @@ public final class Statistics {
         for (int i = lower + 1; i < numbers; i++) {
             upper = Math.min(upper, values[i]);
         }
+        return between(values[lower], upper, rank);
+    }
+
+    /// Interpolates between the values of the whole ranks around a rank.
+    static double between(double lower, double upper, double rank) {
         double weight = rank - Math.floor(rank);
-        return values[lower] * (1 - weight) + upper * weight;
+        return lower * (1 - weight) + upper * weight;
+    }
+
+    /// Whether `changes` counts a step from one to the other.
+    public static boolean differ(double one, double next) {
+        return one != next && !(Double.isNaN(one) && Double.isNaN(next));
     }
 
     /// Puts the value of a rank in its place, with no smaller one behind it (Hoare).
