@@ -20,9 +20,14 @@ public final class RuleFileRun {
     /// @throws terrane.core.TerraneException.Rejected if the file has a mistake
     public RuleFileRun(String yaml, FrontendParts frontend, String database) {
         groups = RuleGroup.parse(yaml);
+        var memory = AlertMemory.newLimiter();
         for (var _ : groups) {
             evaluators.add(
-                    new GroupEvaluator(frontend.queries(), frontend.writes(), new SystemClock()));
+                    new GroupEvaluator(
+                            frontend.queries(),
+                            frontend.writes(),
+                            new AlertMemory(memory),
+                            new SystemClock()));
             states.add(GroupState.NONE);
         }
         var client = Session.Client.ofTask("rules", Optional.empty(), () -> Access.OPEN);

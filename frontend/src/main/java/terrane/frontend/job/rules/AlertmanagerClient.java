@@ -13,6 +13,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,6 +25,9 @@ public final class AlertmanagerClient implements AutoCloseable {
 
     /// An alert ends by itself when so many messages about it are missing.
     private static final int MISSED_MAX = 4;
+
+    /// An Alertmanager takes so many well within the timeout.
+    private static final int BATCH_ALERTS_MAX = 256;
 
     private final List<URI> urls;
     private final Optional<HttpClient> client;
@@ -45,21 +49,27 @@ public final class AlertmanagerClient implements AutoCloseable {
                                         .build());
     }
 
-    /// @return whether one of them has taken the alerts, or there is none
+    /// @return whether one of them has taken all alerts, or there is none
     boolean send(List<Alert> alerts, long now, long intervalMillis) throws InterruptedException {
         if (client.isEmpty() || alerts.isEmpty()) {
             return true;
         }
         long validUntil = now + MISSED_MAX * Math.max(intervalMillis, Alert.RESEND_MILLIS);
-        byte[] body =
-                JsonMapper.shared()
-                        .writeValueAsBytes(
-                                alerts.stream().map(alert -> message(alert, validUntil)).toList());
-        boolean isTaken = false;
-        for (var url : urls) {
-            isTaken |= post(client.get(), url, body);
+        // One that fails gets no more now, so it costs one timeout.
+        var taking = new ArrayList<>(urls);
+        for (int from = 0; from < alerts.size() && !taking.isEmpty(); from += BATCH_ALERTS_MAX) {
+            var batch = alerts.subList(from, Math.min(alerts.size(), from + BATCH_ALERTS_MAX));
+            byte[] body =
+                    JsonMapper.shared()
+                            .writeValueAsBytes(
+                                    batch.stream().map(each -> message(each, validUntil)).toList());
+            for (var url : List.copyOf(taking)) {
+                if (!post(client.get(), url, body)) {
+                    taking.remove(url);
+                }
+            }
         }
-        return isTaken;
+        return !taking.isEmpty();
     }
 
     private static Map<String, Object> message(Alert alert, long validUntil) {

@@ -27,19 +27,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 
 /// Evaluates the rules of one group, and writes their samples. For one thread.
 final class GroupEvaluator {
-    /// Of one rule. The alerts of a group lie in one row.
-    private static final int ALERTS_MAX = 2_000;
-
     private final QueryService queries;
     private final WriteService writes;
+    private final AlertMemory alertMemory;
     private final Clock clock;
 
-    /// The series that each rule wrote last. One that ends gets a stale marker. After a change of
-    /// the frontend it gets none, and ends five minutes later.
+    /// The series that each recording rule wrote last. One that ends gets a stale marker. After a
+    /// change of the frontend it gets none, and ends five minutes later.
     private Map<Rule, Set<Labels>> written = Map.of();
 
     /// @param value of a histogram its count, for alerts and templates
@@ -51,7 +48,9 @@ final class GroupEvaluator {
         }
     }
 
-    GroupEvaluator(QueryService queries, WriteService writes, Clock clock) {
+    GroupEvaluator(
+            QueryService queries, WriteService writes, AlertMemory alertMemory, Clock clock) {
+        this.alertMemory = alertMemory;
         this.queries = queries;
         this.writes = writes;
         this.clock = clock;
@@ -60,6 +59,7 @@ final class GroupEvaluator {
     /// A rule that fails keeps its alerts, and the other rules still run.
     GroupState evaluate(RuleGroup group, GroupState before, long now, Session session)
             throws InterruptedException {
+        alertMemory.hold(before);
         var states = new ArrayList<RuleState>();
         var nextWritten = new HashMap<Rule, Set<Labels>>();
         var known = before.of(group.rules());
@@ -71,26 +71,23 @@ final class GroupEvaluator {
             try {
                 long time = now - group.offsetMillis();
                 var found = query(rule.query(), time, session);
-                checkLimit(found.size(), group, rule);
-                var next =
-                        rule.isAlert()
-                                ? Alert.next(
-                                        rule,
-                                        alerts,
-                                        alerts(
-                                                rule,
-                                                values(found),
-                                                now,
-                                                promql -> values(query(promql, time, session))),
-                                        now,
-                                        group.intervalMillis())
-                                : alerts;
-                var samples = rule.isAlert() ? alertSamples(next) : recorded(rule, found);
-                // A new evaluator knows the series of alerts from their state.
-                var ended = rule.isAlert() ? alertSamples(alerts).keySet() : series;
-                alerts = next;
-                write(samples, ended, time, session);
-                series = samples.keySet();
+                checkLimit(found.size(), group);
+                if (rule.isAlert()) {
+                    var functions =
+                            new TemplateFunctions(promql -> values(query(promql, time, session)));
+                    var raised =
+                            FoundAlerts.of(
+                                    rule, values(found), alerts, functions, alertMemory, now);
+                    // A new evaluator knows the series of alerts from their state.
+                    var ended = alertSamples(alerts).keySet();
+                    alerts = Alert.next(rule, alerts, raised.alerts(), now, group.intervalMillis());
+                    write(alertSamples(alerts), ended, time, session);
+                    error = raised.error();
+                } else {
+                    var samples = recorded(rule, found);
+                    write(samples, series, time, session);
+                    series = samples.keySet();
+                }
             } catch (TerraneException e) {
                 error = e.text();
             }
@@ -103,20 +100,18 @@ final class GroupEvaluator {
                             alerts));
         }
         written = nextWritten;
-        return new GroupState(now, states);
+        var state = new GroupState(now, states);
+        alertMemory.hold(state);
+        return state;
     }
 
-    private static void checkLimit(int count, RuleGroup group, Rule rule) {
-        int limit =
-                Math.min(
-                        group.limit() == 0 ? Integer.MAX_VALUE : group.limit(),
-                        rule.isAlert() ? ALERTS_MAX : Integer.MAX_VALUE);
-        if (count > limit) {
+    private static void checkLimit(int count, RuleGroup group) {
+        if (group.limit() != 0 && count > group.limit()) {
             throw TerraneException.rejected(
                     ErrorCode.TOO_LARGE,
                     "the rule has too many series; aggregate them: series=%d limit=%d",
                     count,
-                    limit);
+                    group.limit());
         }
     }
 
@@ -150,49 +145,11 @@ final class GroupEvaluator {
         return samples;
     }
 
-    private static void checkDistinct(int distinct, int all) {
+    static void checkDistinct(int distinct, int all) {
         if (distinct < all) {
             throw PromValues.invalid(
                     "vector contains metrics with the same labelset after applying rule labels");
         }
-    }
-
-    private static List<Alert> alerts(
-            Rule rule, Map<Labels, Double> found, long now, TemplateFunctions.InstantQuery queries)
-            throws InterruptedException {
-        var functions = new TemplateFunctions(queries);
-        var alerts = new LinkedHashMap<Labels, Alert>();
-        for (var sample : found.entrySet()) {
-            var labels =
-                    sample.getKey()
-                            .with(Labels.NAME, "")
-                            .with(expand(rule.labels(), sample, functions))
-                            .with("alertname", rule.name());
-            alerts.put(
-                    labels,
-                    Alert.found(
-                            labels,
-                            expand(rule.annotations(), sample, functions),
-                            sample.getValue(),
-                            now));
-        }
-        checkDistinct(alerts.size(), found.size());
-        return List.copyOf(alerts.values());
-    }
-
-    private static Map<String, String> expand(
-            Map<String, String> templates,
-            Map.Entry<Labels, Double> sample,
-            TemplateFunctions functions)
-            throws InterruptedException {
-        var texts = new TreeMap<String, String>();
-        for (var template : templates.entrySet()) {
-            texts.put(
-                    template.getKey(),
-                    new AlertTemplate(template.getValue())
-                            .expand(sample.getKey().toMap(), sample.getValue(), functions));
-        }
-        return texts;
     }
 
     /// The metrics `ALERTS` and `ALERTS_FOR_STATE`.

@@ -34,6 +34,10 @@ public record GroupState(long evaluatedMillis, List<RuleState> rules) {
         return withAlerts(alerts -> alerts.filter(alert -> alert.state() != Alert.State.PENDING));
     }
 
+    GroupState withoutAlerts() {
+        return withAlerts(_ -> Stream.empty());
+    }
+
     List<Alert> unsent() {
         return rules.stream()
                 .flatMap(rule -> rule.alerts().stream())

@@ -1,5 +1,6 @@
 package terrane.frontend.job.rules;
 
+import terrane.core.MemoryLimiter;
 import terrane.core.TerraneException;
 import terrane.core.catalog.CatalogObject.GroupLease;
 import terrane.core.catalog.CatalogObject.Replacement;
@@ -48,6 +49,7 @@ public final class RuleJobs implements LeasedJobs {
     private final UUID self;
     private final GroupLeases leases;
     private final Semaphore permits = new Semaphore(EVALUATIONS_MAX, true);
+    private final MemoryLimiter alertMemory = AlertMemory.newLimiter();
 
     private volatile Held held = new Held(Map.of(), 0);
     private long renewalNanos;
@@ -155,8 +157,8 @@ public final class RuleJobs implements LeasedJobs {
     /// Evaluates a group for as long as the lease holds without a break.
     private void follow(TableName name) {
         try {
-            try {
-                var evaluator = new GroupEvaluator(queries, writes, clock);
+            try (var memory = new AlertMemory(alertMemory)) {
+                var evaluator = new GroupEvaluator(queries, writes, memory, clock);
                 var state =
                         store.load(name.schema(), Optional.of(name.table()))
                                 .getOrDefault(name, GroupState.NONE);

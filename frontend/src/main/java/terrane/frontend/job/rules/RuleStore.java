@@ -13,17 +13,12 @@ import terrane.frontend.write.log.LogRow;
 import terrane.frontend.write.log.LogWriter;
 import terrane.query.value.SqlValue;
 
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.DeserializationFeature;
-import tools.jackson.databind.json.JsonMapper;
-
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 
 /// Finds the groups of the rule files in the catalog, and keeps their states in a table of their
@@ -90,7 +85,7 @@ public final class RuleStore {
                 new LogRow(TABLE)
                         .add(LogRow.time("ts", ColumnType.TIMESTAMP_MILLISECOND), Instant.EPOCH)
                         .add(LogRow.tag("rule_group"), group.table())
-                        .add("state", JsonMapper.shared().writeValueAsString(state));
+                        .add("state", GroupStateCodec.encode(state));
         var _ =
                 writer.write(
                         List.of(row),
@@ -116,21 +111,8 @@ public final class RuleStore {
                 queries.select(sql, parameters, session(database, Optional.empty())).rows()) {
             states.put(
                     TableName.of(database, String.valueOf(row.get(0))),
-                    read(String.valueOf(row.get(1))));
+                    GroupStateCodec.decode(String.valueOf(row.get(1))));
         }
         return states;
-    }
-
-    /// A user may have changed the row; then the group begins anew.
-    private static GroupState read(String json) {
-        try {
-            var reader =
-                    JsonMapper.shared()
-                            .readerFor(GroupState.class)
-                            .with(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES);
-            return Objects.requireNonNullElse(reader.readValue(json), GroupState.NONE);
-        } catch (JacksonException e) {
-            return GroupState.NONE;
-        }
     }
 }

@@ -1,0 +1,149 @@
+package terrane.frontend.job.rules;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpServer;
+
+import org.junit.jupiter.api.Test;
+
+import terrane.core.MemoryLimiter;
+import terrane.core.rows.RegionBatch;
+import terrane.frontend.job.rules.GroupState.RuleState;
+import terrane.query.promql.Labels;
+
+import tools.jackson.databind.json.JsonMapper;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/// Tests an outage of a whole fleet, in which one rule has an alert for each host.
+class ManyAlertsTest {
+    private static final long NOW = 1_000_000;
+    private static final RuleGroup.Rule RULE =
+            RuleGroup.parse(
+                            """
+                            groups:
+                            - name: g
+                              rules:
+                              - alert: Down
+                                expr: up == 0
+                                annotations: {summary: '{{ $labels.host }} ist gestört'}
+                            """)
+                    .getFirst()
+                    .rules()
+                    .getFirst();
+
+    private final MemoryLimiter limiter = new MemoryLimiter("alerts", 1 << 20);
+
+    private static FoundAlerts find(int from, int to, List<Alert> before, AlertMemory memory)
+            throws InterruptedException {
+        var series = new LinkedHashMap<Labels, Double>();
+        for (int host = from; host < to; host++) {
+            series.put(Labels.of(Map.of("host", "host-" + host)), 0.0);
+        }
+        return FoundAlerts.of(
+                RULE, series, before, new TemplateFunctions(_ -> Map.of()), memory, NOW);
+    }
+
+    private static List<Alert> firing(int count) throws InterruptedException {
+        try (var memory = new AlertMemory(new MemoryLimiter("alerts", 1 << 30))) {
+            return Alert.next(RULE, List.of(), find(0, count, List.of(), memory).alerts(), NOW, 1);
+        }
+    }
+
+    private static RuleState state(List<Alert> alerts) {
+        return new RuleState("rule", "", 0, alerts);
+    }
+
+    @Test
+    void aRuleHasAsManyAlertsAsFitIntoMemory() throws InterruptedException {
+        try (var memory = new AlertMemory(limiter)) {
+            var some = find(0, 3_000, List.of(), memory);
+            assertThat(some.alerts()).hasSize(3_000);
+            assertThat(some.error()).isEmpty();
+            assertThat(some.alerts().getLast().annotations())
+                    .containsEntry("summary", "host-2999 ist gestört");
+
+            memory.hold(new GroupState(NOW, List.of(state(some.alerts()))));
+            var many = find(0, 10_000, some.alerts(), memory);
+            assertThat(many.alerts()).hasSizeBetween(3_500, 4_500);
+            assertThat(many.error())
+                    .contains("alerts=%d series=10000".formatted(many.alerts().size()));
+            assertThat(limiter.usedBytes()).isLessThanOrEqualTo(limiter.limitBytes());
+        }
+        assertThat(limiter.usedBytes()).isZero();
+    }
+
+    @Test
+    void withoutMemoryActiveAlertsGoOnAndOtherRulesRaiseTheirs() throws InterruptedException {
+        var active = firing(9_000).subList(6_000, 9_000);
+        limiter.force(limiter.limitBytes());
+        try (var memory = new AlertMemory(limiter)) {
+            assertThat(find(0, 9_000, active, memory).alerts().stream().map(Alert::labels))
+                    .containsExactlyElementsOf(active.stream().map(Alert::labels).toList());
+            assertThat(find(0, 5_000, active, memory).alerts()).hasSize(AlertMemory.GRANTED_COUNT);
+        }
+    }
+
+    @Test
+    void aStateThatFitsIntoARowIsStoredWhole() throws InterruptedException {
+        var state = new GroupState(NOW, List.of(state(firing(10_000)), state(List.of())));
+        assertThat(GroupStateCodec.decode(GroupStateCodec.encode(state))).isEqualTo(state);
+    }
+
+    @Test
+    void aLargerStateKeepsSmallRulesAndFiringAlertsAndSaysSo() throws InterruptedException {
+        var large = new ArrayList<Alert>();
+        for (var alert : firing(30_000)) {
+            large.add(Alert.found(Labels.of(alert.labels()), alert.annotations(), 0, NOW));
+        }
+        large.addAll(firing(1));
+        var small = state(firing(100));
+        var json = GroupStateCodec.encode(new GroupState(NOW, List.of(state(large), small)));
+
+        assertThat(json.getBytes(StandardCharsets.UTF_8).length)
+                .isBetween(RegionBatch.ROW_BYTES_MAX - 10_000, RegionBatch.ROW_BYTES_MAX - 1_000);
+        var stored = GroupStateCodec.decode(json).rules();
+        assertThat(stored.getLast()).isEqualTo(small);
+        assertThat(stored.getFirst().alerts().getFirst()).isEqualTo(large.getLast());
+        assertThat(stored.getFirst().error())
+                .contains("stored=%d alerts=30001".formatted(stored.getFirst().alerts().size()));
+    }
+
+    @Test
+    void alertsAreSentInBatchesAndAFailingAlertmanagerGetsOnlyOne()
+            throws IOException, InterruptedException {
+        var taken = new CopyOnWriteArrayList<Integer>();
+        var refused = new CopyOnWriteArrayList<Integer>();
+        var server =
+                HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.createContext(
+                "/",
+                call -> {
+                    boolean isUp = call.getRequestURI().getPath().startsWith("/up/");
+                    int count = JsonMapper.shared().readTree(call.getRequestBody()).size();
+                    (isUp ? taken : refused).add(count);
+                    call.sendResponseHeaders(isUp ? 200 : 503, -1);
+                    call.close();
+                });
+        server.start();
+        var root = URI.create("http://localhost:%d/".formatted(server.getAddress().getPort()));
+        try (var both = new AlertmanagerClient(List.of(root.resolve("down"), root.resolve("up")));
+                var failing = new AlertmanagerClient(List.of(root.resolve("down")))) {
+            assertThat(both.send(firing(600), NOW, 1)).isTrue();
+            assertThat(taken).containsExactly(256, 256, 88);
+            assertThat(refused).containsExactly(256);
+            assertThat(failing.send(firing(600), NOW, 1)).isFalse();
+        } finally {
+            server.stop(0);
+        }
+    }
+}
