@@ -29,6 +29,8 @@ class SlidingWindowTest {
     /// The others must give the same number.
     private static final Set<RollupFunction> ROUNDED =
             EnumSet.of(
+                    RollupFunction.RATE,
+                    RollupFunction.INCREASE,
                     RollupFunction.SUM_OVER_TIME,
                     RollupFunction.AVG_OVER_TIME,
                     RollupFunction.STDDEV_OVER_TIME,

@@ -6,67 +6,58 @@ import terrane.query.promql.QueryMemory;
 import terrane.query.promql.Rollup;
 import terrane.query.promql.RollupFunction;
 
-/// Counts changes or resets, or computes the increase of a counter that has resets. It keeps the
-/// samples that such an event follows.
-final class SlidingChanges implements SlidingFunction {
-    private final Rollup rollup;
-    private final PlaceQueue events;
-    private long[] times = new long[0];
-    private double[] values = new double[0];
+/// Counts changes or resets, or sums what a counter has lost by its resets for `rate` and
+/// `increase`.
+final class SlidingChanges extends PivotWindow {
+    private double later;
 
-    /// The last sample of the last window.
-    private int last;
+    SlidingChanges(Rollup rollup, QueryMemory memory, PlainFunction plain) {
+        super(rollup, 1, memory, plain);
+    }
 
-    SlidingChanges(Rollup rollup, QueryMemory memory) {
-        this.rollup = rollup;
-        this.events = new PlaceQueue(memory);
+    /// What the step from a sample to the next adds.
+    private double after(int sample) {
+        double value = values[sample];
+        return switch (rollup.function()) {
+            case CHANGES -> Statistics.differ(value, values[sample + 1]) ? 1 : 0;
+            case RESETS -> values[sample + 1] < value ? 1 : 0;
+            default -> values[sample + 1] < value ? value : 0;
+        };
     }
 
     @Override
-    public void begin(long[] times, double[] values, int windowMax) {
-        this.times = times;
-        this.values = values;
-        events.clear(windowMax);
-        last = 0;
-    }
-
-    @Override
-    public double value(int from, int to, int step) {
-        var function = rollup.function();
-        events.removeBefore(from);
-        for (int i = Math.max(from, last); i < to - 1; i++) {
-            if (function == RollupFunction.CHANGES
-                    ? Statistics.differ(values[i], values[i + 1])
-                    : values[i + 1] < values[i]) {
-                events.add(i);
-            }
+    void sumEarlier(int from) {
+        earlier[0] = 0;
+        for (int at = 1; at <= pivot - from; at++) {
+            earlier[at] = earlier[at - 1] + after(pivot - at);
         }
-        last = to - 1;
-        return function == RollupFunction.CHANGES || function == RollupFunction.RESETS
-                ? events.size()
-                : increase(from, step);
+        later = 0;
     }
 
-    private double increase(int from, int step) {
-        if (times[last] == times[from]) {
+    @Override
+    void addLater(int from, int to) {
+        for (int i = from; i < to; i++) {
+            later += after(i - 1);
+        }
+    }
+
+    @Override
+    double result(int at, int count, int step) {
+        double sum = earlier[at] + later;
+        var function = rollup.function();
+        if (function == RollupFunction.CHANGES || function == RollupFunction.RESETS) {
+            return sum;
+        }
+        int first = pivot - at;
+        int last = first + count - 1;
+        if (times[last] == times[first]) {
             return ABSENT;
         }
-        double lost = 0;
-        for (int i = 0; i < events.size(); i++) {
-            lost += values[events.get(i)];
-        }
-        double change = values[last] - values[from] + lost;
-        double factor = rollup.function() == RollupFunction.RATE ? 1e3 / rollup.range() : 1;
+        double change = values[last] - values[first] + sum;
+        double factor = function == RollupFunction.RATE ? 1e3 / rollup.range() : 1;
         long end = rollup.ends().time(step);
         double extension =
-                rollup.extrapolation(
-                        times[from], times[last], last + 1 - from, end, values[from], change);
+                rollup.extrapolation(times[first], times[last], count, end, values[first], change);
         return change * (extension * factor);
-    }
-
-    @Override
-    public void release() {
-        events.release();
-        begin(new long[0], new double[0], 0);
     }
 }

@@ -4,19 +4,16 @@ import terrane.query.promql.QueryMemory;
 import terrane.query.promql.Rollup;
 import terrane.query.promql.RollupFunction;
 
-/// Finds what [Statistics#extreme] does. It keeps the samples that no later one beats; the first of
-/// them is the window's extreme.
-final class SlidingExtreme implements SlidingFunction {
+/// Finds what [Statistics#extreme] does. Instead of sums it keeps the places of extremes.
+final class SlidingExtreme extends PivotWindow {
     private final int sign;
     private final boolean returnsTime;
-    private final PlaceQueue candidates;
-    private long[] times = new long[0];
-    private double[] values = new double[0];
 
-    /// Of the last window.
-    private int end;
+    /// From the pivot on.
+    private int later;
 
-    SlidingExtreme(Rollup rollup, QueryMemory memory) {
+    SlidingExtreme(Rollup rollup, QueryMemory memory, PlainFunction plain) {
+        super(rollup, 1, memory, plain);
         var function = rollup.function();
         boolean isOfGreatest =
                 function == RollupFunction.MAX_OVER_TIME
@@ -25,38 +22,33 @@ final class SlidingExtreme implements SlidingFunction {
         this.returnsTime =
                 function == RollupFunction.TS_OF_MIN_OVER_TIME
                         || function == RollupFunction.TS_OF_MAX_OVER_TIME;
-        this.candidates = new PlaceQueue(memory);
+    }
+
+    /// @param next lies behind `one`, or at it
+    private int better(int one, int next) {
+        return sign * values[next] >= sign * values[one] || Double.isNaN(values[one]) ? next : one;
     }
 
     @Override
-    public void begin(long[] times, double[] values, int windowMax) {
-        this.times = times;
-        this.values = values;
-        candidates.clear(windowMax);
-        end = 0;
-    }
-
-    @Override
-    public double value(int from, int to, int step) {
-        candidates.removeBefore(from);
-        for (int i = Math.max(from, end); i < to; i++) {
-            while (candidates.size() > 0
-                    && beats(values[i], values[candidates.get(candidates.size() - 1)])) {
-                candidates.removeLast();
-            }
-            candidates.add(i);
+    void sumEarlier(int from) {
+        int best = pivot;
+        for (int i = pivot; i >= from; i--) {
+            best = better(i, best);
+            earlier[pivot - i] = best;
         }
-        end = to;
-        return returnsTime ? times[candidates.get(0)] / 1e3 : values[candidates.get(0)];
-    }
-
-    private boolean beats(double later, double earlier) {
-        return sign * later >= sign * earlier || Double.isNaN(earlier);
+        later = pivot;
     }
 
     @Override
-    public void release() {
-        candidates.release();
-        begin(new long[0], new double[0], 0);
+    void addLater(int from, int to) {
+        for (int i = from; i < to; i++) {
+            later = better(later, i);
+        }
+    }
+
+    @Override
+    double result(int at, int count, int step) {
+        int best = better((int) earlier[at], later);
+        return returnsTime ? times[best] / 1e3 : values[best];
     }
 }

@@ -30,7 +30,7 @@ public interface SlidingFunction {
         return total > 3L * (distinct + windows);
     }
 
-    /// @param plain reads a whole window; decides wherever a sum is not finite
+    /// @param plain reads a whole window; decides wherever a result is not finite
     /// @return empty if the function reads few samples of a window, or needs them all
     static Optional<SlidingFunction> of(Rollup rollup, QueryMemory memory, PlainFunction plain) {
         SlidingFunction function =
@@ -40,8 +40,9 @@ public interface SlidingFunction {
                             new SlidingVariance(rollup, memory, plain);
                     case DERIV, PREDICT_LINEAR -> new SlidingTrend(rollup, memory, plain);
                     case MIN_OVER_TIME, MAX_OVER_TIME, TS_OF_MIN_OVER_TIME, TS_OF_MAX_OVER_TIME ->
-                            new SlidingExtreme(rollup, memory);
-                    case RATE, INCREASE, RESETS, CHANGES -> new SlidingChanges(rollup, memory);
+                            new SlidingExtreme(rollup, memory, plain);
+                    case RATE, INCREASE, RESETS, CHANGES ->
+                            new SlidingChanges(rollup, memory, plain);
                     case QUANTILE_OVER_TIME, MAD_OVER_TIME ->
                             new SlidingRanks(rollup, memory, plain);
                     default -> null;
