@@ -375,8 +375,11 @@ public record PrometheusApi(QueryService queries, CatalogCache cache, String ver
                 json -> {
                     json.writeStartArray();
                     for (var each : all.subList(0, Math.min(all.size(), limit(call)))) {
-                        // The maps of all series would take five times their memory.
-                        json.writePOJO(each instanceof Labels labels ? labels.toMap() : each);
+                        if (each instanceof Labels labels) {
+                            SeriesJson.labels(json, labels);
+                        } else {
+                            json.writePOJO(each);
+                        }
                     }
                     json.writeEndArray();
                 });

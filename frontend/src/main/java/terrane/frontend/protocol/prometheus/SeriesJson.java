@@ -4,6 +4,7 @@ import org.jspecify.annotations.NullMarked;
 
 import terrane.core.histogram.NativeHistogram;
 import terrane.core.scan.SampleSink;
+import terrane.query.promql.Labels;
 import terrane.query.promql.PromValues;
 import terrane.query.promql.RawSeries;
 import terrane.query.promql.histogram.BoundedBucket;
@@ -41,12 +42,7 @@ final class SeriesJson {
 
     /// @param isMatrix if not, the series has one sample
     void write(RawSeries series, boolean isMatrix) {
-        json.writeStartObject().writeObjectPropertyStart("metric");
-        var labels = series.labels();
-        for (int i = 0; i < labels.size(); i++) {
-            json.writeStringProperty(labels.name(i), labels.value(i));
-        }
-        json.writeEndObject();
+        labels(json.writeStartObject().writeName("metric"), series.labels());
         if (!isMatrix && series.hasHistograms()) {
             histograms(json.writeName("histogram"), series);
         } else if (!isMatrix) {
@@ -62,6 +58,14 @@ final class SeriesJson {
                 histograms(json.writeArrayPropertyStart("histograms"), series);
                 json.writeEndArray();
             }
+        }
+        json.writeEndObject();
+    }
+
+    static void labels(JsonGenerator json, Labels labels) {
+        json.writeStartObject();
+        for (int i = 0; i < labels.size(); i++) {
+            json.writeStringProperty(labels.name(i), labels.value(i));
         }
         json.writeEndObject();
     }
