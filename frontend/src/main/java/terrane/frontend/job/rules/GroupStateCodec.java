@@ -70,7 +70,7 @@ final class GroupStateCodec {
         return new RuleState(rule.identity(), error, rule.seconds(), ranked.subList(0, count));
     }
 
-    private static int bytes(Object value) {
+    private static long bytes(Object value) {
         return JsonMapper.shared().writeValueAsBytes(value).length;
     }
 
