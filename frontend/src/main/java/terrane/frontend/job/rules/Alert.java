@@ -29,6 +29,10 @@ public record Alert(
     /// Alertmanager hears of a resolved alert for so long, in case it was down.
     private static final long RESOLVED_MILLIS = Duration.ofMinutes(15).toMillis();
 
+    /// Of a rule, beside those that were resolved just now. Alertmanager ends the others by itself
+    /// if it has missed them.
+    private static final int RESOLVED_COUNT_MAX = 2_000;
+
     static final long RESEND_MILLIS = Duration.ofMinutes(1).toMillis();
 
     public enum State {
@@ -74,6 +78,7 @@ public record Alert(
                             && now - active.activeMillis() >= rule.forMillis();
             alerts.add(isDue ? active.in(State.FIRING, now) : active);
         }
+        int resolvedCount = 0;
         for (var alert : others.values()) {
             // The first evaluation without the condition was one interval after the last with it.
             boolean isKept =
@@ -82,7 +87,8 @@ public record Alert(
             if (alert.state() == State.FIRING) {
                 alerts.add(isKept ? alert : alert.in(State.RESOLVED, now));
             } else if (alert.state() == State.RESOLVED
-                    && now - alert.changedMillis() < RESOLVED_MILLIS) {
+                    && now - alert.changedMillis() < RESOLVED_MILLIS
+                    && resolvedCount++ < RESOLVED_COUNT_MAX) {
                 alerts.add(alert);
             }
         }
@@ -114,6 +120,11 @@ public record Alert(
     boolean isUnsent(long now) {
         return state != State.PENDING
                 && (sentMillis < changedMillis || now - sentMillis >= RESEND_MILLIS);
+    }
+
+    /// Since when it [#isUnsent].
+    long waitsSinceMillis() {
+        return sentMillis < changedMillis ? changedMillis : sentMillis + RESEND_MILLIS;
     }
 
     Alert sent(long now) {

@@ -45,11 +45,13 @@ final class AlertMemory implements AutoCloseable {
         return true;
     }
 
-    /// Holds what these alerts take instead of all earlier ones, even beyond the limit.
+    /// Holds what these alerts take instead of all earlier ones, even beyond the limit. Resolved
+    /// ones leave their room to new ones, because all but a few are gone an evaluation later.
     void hold(GroupState state) {
         long bytes =
                 state.rules().stream()
-                        .flatMap(rule -> rule.alerts().stream().skip(GRANTED_COUNT))
+                        .flatMap(rule ->
+                                rule.alerts().stream().filter(Alert::isActive).skip(GRANTED_COUNT))
                         .mapToLong(AlertMemory::sizeBytes)
                         .sum();
         limiter.force(bytes);

@@ -14,9 +14,11 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /// Sends alerts to every Alertmanager. They keep a person from being told twice. Thread-safe.
 public final class AlertmanagerClient implements AutoCloseable {
@@ -28,6 +30,15 @@ public final class AlertmanagerClient implements AutoCloseable {
 
     /// An Alertmanager takes so many well within the timeout.
     private static final int BATCH_ALERTS_MAX = 256;
+
+    /// With these, an Alertmanager or a proxy objects to what a batch has. Others may pass.
+    private static final Set<Integer> REFUSALS = Set.of(400, 413, 422);
+
+    private enum Outcome {
+        TAKEN,
+        REFUSED,
+        FAILED
+    }
 
     private final List<URI> urls;
     private final Optional<HttpClient> client;
@@ -49,11 +60,14 @@ public final class AlertmanagerClient implements AutoCloseable {
                                         .build());
     }
 
-    /// @return whether one of them has taken all alerts, or there is none
-    boolean send(List<Alert> alerts, long now, long intervalMillis) throws InterruptedException {
-        if (client.isEmpty() || alerts.isEmpty()) {
-            return true;
+    /// @return the alerts that one of them has taken; all if there is none
+    List<Alert> send(List<Alert> alerts, long now, long intervalMillis)
+            throws InterruptedException {
+        if (client.isEmpty()) {
+            return alerts;
         }
+        var taken = new ArrayList<Alert>();
+        var warned = new HashSet<URI>();
         long validUntil = now + MISSED_MAX * Math.max(intervalMillis, Alert.RESEND_MILLIS);
         // One that fails gets no more now, so it costs one timeout.
         var taking = new ArrayList<>(urls);
@@ -63,13 +77,17 @@ public final class AlertmanagerClient implements AutoCloseable {
                     JsonMapper.shared()
                             .writeValueAsBytes(
                                     batch.stream().map(each -> message(each, validUntil)).toList());
+            boolean isTaken = false;
             for (var url : List.copyOf(taking)) {
-                if (!post(client.get(), url, body)) {
+                var outcome = post(client.get(), url, body, warned);
+                isTaken |= outcome == Outcome.TAKEN;
+                if (outcome == Outcome.FAILED) {
                     taking.remove(url);
                 }
             }
+            taken.addAll(isTaken ? batch : List.of());
         }
-        return !taking.isEmpty();
+        return taken;
     }
 
     private static Map<String, Object> message(Alert alert, long validUntil) {
@@ -87,13 +105,15 @@ public final class AlertmanagerClient implements AutoCloseable {
                                 .toString());
     }
 
-    private static boolean post(HttpClient client, URI url, byte[] body)
+    /// @param warned the log has a line about these already
+    private static Outcome post(HttpClient client, URI url, byte[] body, Set<URI> warned)
             throws InterruptedException {
         var request =
                 HttpRequest.newBuilder(url)
                         .timeout(TIMEOUT)
                         .header("Content-Type", "application/json")
                         .POST(BodyPublishers.ofByteArray(body));
+        var outcome = Outcome.FAILED;
         String cause;
         try {
             var reply =
@@ -101,18 +121,21 @@ public final class AlertmanagerClient implements AutoCloseable {
                             request.build(),
                             BodyHandlers.limiting(BodyHandlers.ofString(), 1 << 20));
             if (reply.statusCode() / 100 == 2) {
-                return true;
+                return Outcome.TAKEN;
             }
+            outcome = REFUSALS.contains(reply.statusCode()) ? Outcome.REFUSED : outcome;
             cause = reply.statusCode() + " " + TerraneException.quoted(reply.body());
         } catch (IOException e) {
             cause = e.toString();
         }
-        LOG.log(
-                Level.WARNING,
-                "an Alertmanager has not taken alerts; they are sent again: url={0} cause={1}",
-                url,
-                cause);
-        return false;
+        if (warned.add(url) || outcome == Outcome.FAILED) {
+            LOG.log(
+                    Level.WARNING,
+                    "an Alertmanager has not taken alerts; they are sent again: url={0} cause={1}",
+                    url,
+                    cause);
+        }
+        return outcome;
     }
 
     @Override

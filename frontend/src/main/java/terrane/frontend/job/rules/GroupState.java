@@ -1,6 +1,8 @@
 package terrane.frontend.job.rules;
 
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -38,15 +40,21 @@ public record GroupState(long evaluatedMillis, List<RuleState> rules) {
         return withAlerts(_ -> Stream.empty());
     }
 
+    /// Those that have waited longest come first, so all get their turn with an Alertmanager that
+    /// takes only some in each evaluation.
     List<Alert> unsent() {
         return rules.stream()
                 .flatMap(rule -> rule.alerts().stream())
                 .filter(alert -> alert.isUnsent(evaluatedMillis))
+                .sorted(Comparator.comparingLong(Alert::waitsSinceMillis))
                 .toList();
     }
 
-    GroupState sent() {
-        return withAlerts(alerts -> alerts.map(alert -> alert.sent(evaluatedMillis)));
+    /// @param taken some of [#unsent]
+    GroupState sent(List<Alert> taken) {
+        var all = new HashSet<>(taken);
+        return withAlerts(alerts ->
+                alerts.map(alert -> all.contains(alert) ? alert.sent(evaluatedMillis) : alert));
     }
 
     private GroupState withAlerts(UnaryOperator<Stream<Alert>> change) {

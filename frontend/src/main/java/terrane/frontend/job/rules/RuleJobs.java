@@ -204,10 +204,8 @@ public final class RuleJobs implements LeasedJobs {
             permits.release();
         }
         // Also while it makes up for missed ones, or a group that is always late would never alert.
-        if (alertmanagers.send(
-                state.unsent(), clock.now().toEpochMilli(), group.intervalMillis())) {
-            state = state.sent();
-        }
+        long now = clock.now().toEpochMilli();
+        state = state.sent(alertmanagers.send(state.unsent(), now, group.intervalMillis()));
         save(stored.name(), state);
         return state;
     }

@@ -101,6 +101,7 @@ public record RulesApi(StatementExecutor executor, RuleStore store) {
 
     private void rules(ApiCall call) throws InterruptedException {
         var groups = new ArrayList<Map<String, Object>>();
+        boolean hasAlerts = !call.parameter("exclude_alerts").orElse("").matches("(?i)true|t|1");
         states(call)
                 .forEach((stored, state) -> {
                     var group = stored.group();
@@ -111,7 +112,8 @@ public record RulesApi(StatementExecutor executor, RuleStore store) {
                         var rule = group.rules().get(i);
                         if (isWanted(call, "type", rule.isAlert() ? "alert" : "record")
                                 && isWanted(call, "rule_name[]", rule.name())) {
-                            rules.add(show(rule, states.get(i), state.evaluatedMillis()));
+                            rules.add(
+                                    show(rule, states.get(i), state.evaluatedMillis(), hasAlerts));
                         }
                     }
                     if (!rules.isEmpty()
@@ -152,7 +154,10 @@ public record RulesApi(StatementExecutor executor, RuleStore store) {
     }
 
     private static Map<String, Object> show(
-            RuleGroup.Rule rule, Optional<RuleState> state, long evaluatedMillis) {
+            RuleGroup.Rule rule,
+            Optional<RuleState> state,
+            long evaluatedMillis,
+            boolean hasAlerts) {
         var shown = new LinkedHashMap<String, Object>();
         shown.put("type", rule.isAlert() ? "alerting" : "recording");
         shown.put("name", rule.name());
@@ -178,7 +183,7 @@ public record RulesApi(StatementExecutor executor, RuleStore store) {
             shown.put("duration", seconds(rule.forMillis()));
             shown.put("keepFiringFor", seconds(rule.keepMillis()));
             shown.put("annotations", rule.annotations());
-            shown.put("alerts", show(alerts));
+            shown.put("alerts", show(hasAlerts ? alerts : List.of()));
         }
         return shown;
     }

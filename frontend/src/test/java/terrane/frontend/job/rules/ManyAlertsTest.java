@@ -19,10 +19,12 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.IntUnaryOperator;
 
 /// Tests an outage of a whole fleet, in which one rule has an alert for each host.
 class ManyAlertsTest {
@@ -94,6 +96,26 @@ class ManyAlertsTest {
     }
 
     @Test
+    void resolvedAlertsLeaveTheirRoomToTheNextOutage() throws InterruptedException {
+        try (var memory = new AlertMemory(limiter)) {
+            List<Alert> alerts = List.of();
+            var sizes = new ArrayList<Integer>();
+            // Each outage hits other hosts, and is over an evaluation later.
+            for (int round = 0; round < 6; round++) {
+                int first = 10_000 * (round + 1);
+                var found = find(first, round % 2 == 0 ? first + 9_000 : first, alerts, memory);
+                alerts = Alert.next(RULE, alerts, found.alerts(), NOW, 1);
+                memory.hold(new GroupState(NOW, List.of(state(alerts))));
+                sizes.add(found.alerts().size());
+                assertThat(alerts).hasSizeBetween(sizes.getFirst(), sizes.getFirst() + 2_000);
+            }
+            int fitting = sizes.getFirst();
+            assertThat(fitting).isGreaterThan(3_500);
+            assertThat(sizes).containsExactly(fitting, 0, fitting, 0, fitting, 0);
+        }
+    }
+
+    @Test
     void aStateThatFitsIntoARowIsStoredWhole() throws InterruptedException {
         var state = new GroupState(NOW, List.of(state(firing(10_000)), state(List.of())));
         assertThat(GroupStateCodec.decode(GroupStateCodec.encode(state))).isEqualTo(state);
@@ -118,32 +140,80 @@ class ManyAlertsTest {
                 .contains("stored=%d alerts=30001".formatted(stored.getFirst().alerts().size()));
     }
 
+    /// Stands for an Alertmanager.
+    private static final class Receiver implements AutoCloseable {
+        private final List<List<String>> batches = new CopyOnWriteArrayList<>();
+        private final HttpServer server;
+
+        /// @param status of the reply to the batch with a number, from 0
+        Receiver(IntUnaryOperator status) throws IOException {
+            server =
+                    HttpServer.create(
+                            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+            server.createContext(
+                    "/",
+                    call -> {
+                        var alerts = JsonMapper.shared().readTree(call.getRequestBody());
+                        batches.add(alerts.findValuesAsString("host"));
+                        call.sendResponseHeaders(status.applyAsInt(batches.size() - 1), -1);
+                        call.close();
+                    });
+            server.start();
+        }
+
+        URI root() {
+            return URI.create("http://localhost:%d/".formatted(server.getAddress().getPort()));
+        }
+
+        List<Integer> sizes() {
+            return batches.stream().map(List::size).toList();
+        }
+
+        @Override
+        public void close() {
+            server.stop(0);
+        }
+    }
+
     @Test
     void alertsAreSentInBatchesAndAFailingAlertmanagerGetsOnlyOne()
             throws IOException, InterruptedException {
-        var taken = new CopyOnWriteArrayList<Integer>();
-        var refused = new CopyOnWriteArrayList<Integer>();
-        var server =
-                HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        server.createContext(
-                "/",
-                call -> {
-                    boolean isUp = call.getRequestURI().getPath().startsWith("/up/");
-                    int count = JsonMapper.shared().readTree(call.getRequestBody()).size();
-                    (isUp ? taken : refused).add(count);
-                    call.sendResponseHeaders(isUp ? 200 : 503, -1);
-                    call.close();
-                });
-        server.start();
-        var root = URI.create("http://localhost:%d/".formatted(server.getAddress().getPort()));
-        try (var both = new AlertmanagerClient(List.of(root.resolve("down"), root.resolve("up")));
-                var failing = new AlertmanagerClient(List.of(root.resolve("down")))) {
-            assertThat(both.send(firing(600), NOW, 1)).isTrue();
-            assertThat(taken).containsExactly(256, 256, 88);
-            assertThat(refused).containsExactly(256);
-            assertThat(failing.send(firing(600), NOW, 1)).isFalse();
-        } finally {
-            server.stop(0);
+        try (var down = new Receiver(_ -> 503);
+                var up = new Receiver(_ -> 200);
+                var both = new AlertmanagerClient(List.of(down.root(), up.root()));
+                var failing = new AlertmanagerClient(List.of(down.root()))) {
+            assertThat(both.send(firing(600), NOW, 1)).hasSize(600);
+            assertThat(up.sizes()).containsExactly(256, 256, 88);
+            assertThat(down.sizes()).containsExactly(256);
+            assertThat(failing.send(firing(600), NOW, 1)).isEmpty();
+        }
+    }
+
+    @Test
+    void aRefusedBatchHoldsNoOtherBack() throws IOException, InterruptedException {
+        var state = new GroupState(NOW, List.of(state(firing(600))));
+        try (var receiver = new Receiver(batch -> batch == 0 ? 400 : 200);
+                var client = new AlertmanagerClient(List.of(receiver.root()))) {
+            var after = state.sent(client.send(state.unsent(), NOW, 1));
+            assertThat(receiver.sizes()).containsExactly(256, 256, 88);
+            assertThat(after.unsent()).isEqualTo(state.unsent().subList(0, 256));
+        }
+    }
+
+    @Test
+    void anAlertmanagerThatTakesOneBatchAtATimeHearsOfAll()
+            throws IOException, InterruptedException {
+        var state = new GroupState(NOW, List.of(state(firing(600))));
+        try (var receiver = new Receiver(batch -> batch % 2 == 0 ? 200 : 503);
+                var client = new AlertmanagerClient(List.of(receiver.root()))) {
+            var heard = new HashSet<String>();
+            // So far apart that all alerts are due again.
+            for (long now = NOW; now < NOW + 300_000; now += 100_000) {
+                state = new GroupState(now, state.rules());
+                state = state.sent(client.send(state.unsent(), now, 1));
+                heard.addAll(receiver.batches.get(receiver.batches.size() - 2));
+            }
+            assertThat(heard).hasSize(600);
         }
     }
 }
