@@ -122,6 +122,15 @@ error: must not be shorter than the interval
 ALTER TABLE copied SET downsample = '1h after 1d, 5m after 7d';
 error: a multiple of its interval
 
+ALTER TABLE copied SET downsample = '5m after 1d with histograms';
+error: write ', with histograms' once
+
+ALTER TABLE copied SET downsample = '5m after 1d, with histograms, 1h after 7d';
+error: write ', with histograms' once
+
+ALTER TABLE copied SET downsample = 'with histograms';
+error: write ', with histograms' once
+
 ALTER TABLE copied SET downsample = '';
 error: remove it with UNSET
 

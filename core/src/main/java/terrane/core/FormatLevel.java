@@ -68,8 +68,11 @@ public record FormatLevel(int number) implements Comparable<FormatLevel> {
     /// Lets the windows of pieces have buckets of time.
     public static final FormatLevel BUCKETS = new FormatLevel(17);
 
+    /// Lets downsampling remove native histograms.
+    public static final FormatLevel THINNED_HISTOGRAMS = new FormatLevel(18);
+
     /// The highest level that this program knows.
-    public static final FormatLevel CURRENT = BUCKETS;
+    public static final FormatLevel CURRENT = THINNED_HISTOGRAMS;
 
     /// What this program tells others as its version. The level is a part of the text, because
     /// every release takes any text there.

@@ -79,4 +79,14 @@ class RemovalGuardsTest {
                         + " WITH (physical_metric_table = '', retention = 'up for 7d')";
         assertThat(post("/v1/sql", "sql", create).body()).contains("terrane upgrade");
     }
+
+    @Test
+    void downsamplingOfHistogramsNeedsItsFormatLevel() throws Exception {
+        cluster.level = new FormatLevel(17);
+        var option = "downsample = '5m after 7d, with histograms'";
+        assertThat(
+                        post("/v1/sql", "sql", "ALTER TABLE greptime_physical_table SET " + option)
+                                .body())
+                .contains("format level 18", "terrane upgrade");
+    }
 }

@@ -8,6 +8,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.xerial.snappy.Snappy;
 
 import terrane.core.bytes.ByteWriter;
+import terrane.core.histogram.HistogramBuckets;
+import terrane.core.histogram.NativeHistogram;
 import terrane.core.scan.SampleSink;
 import terrane.frontend.protocol.prometheus.RemoteWrite;
 import terrane.query.promql.Labels;
@@ -16,13 +18,15 @@ import terrane.query.promql.RawSeries;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /// Queries over thinned samples agree with those over all samples. The random series begin, end,
-/// pause and are reset at any time, and cross a midnight.
+/// pause and are reset at any time, and cross a midnight. The native histograms of `sizes` count
+/// what `faults` does, a quarter of it in their lower bucket.
 @ExtendWith(CaseCluster.Shared.class)
 class ThinningPropertyTest {
     private static final long HOUR = 3_600_000;
@@ -36,6 +40,17 @@ class ThinningPropertyTest {
 
     private static final String TABLE = "greptime_physical_table";
 
+    private static final List<String> OF_HISTOGRAMS =
+            List.of(
+                    "METRIC offset RANGE",
+                    "rate(METRIC[RANGE])",
+                    "sum(increase(METRIC[RANGE]))",
+                    "irate(METRIC[RANGE])",
+                    "delta(METRIC[RANGE])",
+                    "increase(METRIC[RANGE] anchored)",
+                    "first_over_time(METRIC[RANGE])",
+                    "avg_over_time(METRIC[RANGE])");
+
     private final Dice dice = new Dice();
 
     @Test
@@ -46,15 +61,50 @@ class ThinningPropertyTest {
                     var thinned = cluster.open("thinned_property")) {
                 load(List.of(whole, thinned));
                 for (var interval : List.of("10m", "1h")) {
-                    thinned.execute(
-                            "ALTER TABLE %s SET downsample = '%s after 1d'"
-                                    .formatted(TABLE, interval));
-                    thinned.execute("ADMIN compact_table('%s')".formatted(TABLE));
+                    thin(thinned, interval + " after 1d");
                     for (var metric : List.of("hits_total", "faults", "level")) {
                         assertThat(count(thinned, metric)).isLessThan(count(whole, metric) / 3);
                     }
                     compare(whole, thinned, interval);
+                    compareHistograms(whole, thinned, interval);
                 }
+            }
+        }
+    }
+
+    private static void thin(CaseSession session, String option)
+            throws IOException, InterruptedException {
+        session.execute("ALTER TABLE %s SET downsample = '%s'".formatted(TABLE, option));
+        session.execute("ADMIN compact_table('%s')".formatted(TABLE));
+    }
+
+    /// Histograms stay as they are until the option names them. Then they are thinned as floats.
+    private void compareHistograms(CaseSession whole, CaseSession thinned, String interval)
+            throws IOException, InterruptedException {
+        var step = (61 + dice.below(200)) + "s";
+        if (interval.equals("10m")) {
+            assertThat(count(thinned, "sizes")).isEqualTo(count(whole, "sizes"));
+            assertSame(whole, thinned, "histogram_count(rate(sizes[7m]))", step, 0);
+        }
+        thin(thinned, interval + " after 1d, with histograms");
+        assertThat(count(thinned, "sizes")).isEqualTo(count(thinned, "faults"));
+        for (var range : List.of("2m", "17m", "3h")) {
+            for (var query : OF_HISTOGRAMS) {
+                var sizes = query.replace("RANGE", range).replace("METRIC", "sizes");
+                var faults = query.replace("RANGE", range).replace("METRIC", "faults");
+                var expected = query(thinned, "(%s) * 1".formatted(faults), step);
+                var counted = "histogram_count(%s)".formatted(sizes);
+                assertClose(query(thinned, counted, step), expected, counted, 1e-6);
+                var lower = "4 * histogram_fraction(0, 1, %s) * %s > 0".formatted(sizes, counted);
+                expected.values().removeIf(value -> value <= 0);
+                if (!query.contains("delta")) {
+                    assertClose(query(thinned, lower, step), expected, lower, 1e-6);
+                }
+            }
+            for (var function : List.of("resets", "changes", "count_over_time")) {
+                var sizes = "%s(sizes[%s])".formatted(function, range);
+                var expected = query(thinned, sizes.replace("sizes", "faults"), step);
+                assertClose(query(thinned, sizes, step), expected, sizes, 0);
             }
         }
     }
@@ -89,8 +139,14 @@ class ThinningPropertyTest {
     private void assertSame(
             CaseSession whole, CaseSession thinned, String query, String step, double tolerance)
             throws IOException, InterruptedException {
-        var expected = query(whole, query, step);
-        var actual = query(thinned, query, step);
+        assertClose(query(thinned, query, step), query(whole, query, step), query, tolerance);
+    }
+
+    private void assertClose(
+            Map<String, Double> actual,
+            Map<String, Double> expected,
+            String query,
+            double tolerance) {
         assertThat(expected).isNotEmpty();
         assertThat(actual.keySet()).as("%s with %s", query, dice).isEqualTo(expected.keySet());
         expected.forEach((point, value) ->
@@ -146,6 +202,9 @@ class ThinningPropertyTest {
                                     part.keySet().stream().mapToLong(time -> time).toArray(),
                                     part.values().stream().mapToDouble(value -> value).toArray());
                     requests.get(i).u8(1 << 3 | 2).bytes(RemoteWrite.encode(series));
+                    if (metric.equals("faults")) {
+                        requests.get(i).u8(1 << 3 | 2).bytes(RemoteWrite.encode(sizes(series)));
+                    }
                 }
             }
         }
@@ -157,6 +216,24 @@ class ThinningPropertyTest {
                 session.execute("ADMIN flush_table('%s')".formatted(TABLE));
             }
         }
+    }
+
+    private static RawSeries sizes(RawSeries faults) {
+        double[] absent = new double[faults.times().length];
+        Arrays.fill(absent, SampleSink.ABSENT);
+        var sizes =
+                new RawSeries(faults.labels().with(Labels.NAME, "sizes"), faults.times(), absent);
+        for (int i = 0; i < absent.length; i++) {
+            double count = faults.values()[i];
+            if (!SampleSink.isAbsent(count)) {
+                var buckets = HistogramBuckets.of(0, count / 4, count * 3 / 4);
+                var histogram =
+                        NativeHistogram.exponential(
+                                0, 0, 0, count, count, buckets, HistogramBuckets.NONE);
+                sizes.histograms().set(i, histogram);
+            }
+        }
+        return sizes;
     }
 
     /// Series 0 rises evenly, and series 1 is there all the time.

@@ -16,12 +16,17 @@ public final class ThinnedTimes {
     /// usual lookback.
     public static final long SCRAPE_MILLIS_MAX = 300_000;
 
-    public record Span(TimeRange times, long intervalMillis) {}
+    /// @param lacksHistograms whether native histograms are among the removed samples
+    public record Span(TimeRange times, long intervalMillis, boolean lacksHistograms) {}
 
     /// Disjoint and ascending.
     private final List<Span> spans = new ArrayList<>();
 
+    private final ThinnedTimes ofHistograms;
+
     public ThinnedTimes(List<Span> all) {
+        var some = all.stream().filter(Span::lacksHistograms).toList();
+        ofHistograms = some.size() == all.size() ? this : new ThinnedTimes(some);
         for (var span :
                 all.stream().sorted(Comparator.comparingLong(each -> each.times.from())).toList()) {
             if (!spans.isEmpty() && spans.getLast().times.overlaps(span.times)) {
@@ -30,7 +35,8 @@ public final class ThinnedTimes {
                 spans.add(
                         new Span(
                                 new TimeRange(last.times.from(), to),
-                                commonInterval(last.intervalMillis, span.intervalMillis)));
+                                commonInterval(last.intervalMillis, span.intervalMillis),
+                                last.lacksHistograms || span.lacksHistograms));
             } else {
                 spans.add(span);
             }
@@ -45,6 +51,11 @@ public final class ThinnedTimes {
     /// The shortest interval that both divide.
     public static long commonInterval(long one, long other) {
         return one / BigInteger.valueOf(one).gcd(BigInteger.valueOf(other)).longValue() * other;
+    }
+
+    /// The times in which it has removed native histograms.
+    public ThinnedTimes ofHistograms() {
+        return ofHistograms;
     }
 
     public boolean isEmpty() {

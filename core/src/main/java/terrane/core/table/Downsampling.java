@@ -7,17 +7,22 @@ import terrane.core.time.Durations;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
 /// The option `downsample = '5m after 7d, 1h after 90d'` of a physical table.
 ///
 /// @param tiers by rising age; each interval is a multiple of the one before
-public record Downsampling(List<Tier> tiers) {
+/// @param hasHistograms whether the text ends with `with histograms`; otherwise all of them stay
+public record Downsampling(List<Tier> tiers, boolean hasHistograms) {
     /// Old files end with their day, so no interval may reach across midnight.
     private static final Duration DAY = Duration.ofDays(1);
 
     private static final Pattern TIER = Pattern.compile("(?is)(\\S.*?)\\s+after\\s+(\\S.*)");
+
+    private static final Pattern HISTOGRAMS =
+            Pattern.compile("(?is)(.*),\\s*with\\s+histograms\\s*");
 
     /// Samples that are older than `age` are thinned to a few for each `interval`.
     public record Tier(Duration interval, Duration age) {}
@@ -25,13 +30,15 @@ public record Downsampling(List<Tier> tiers) {
     /// Without tiers if the table does not have the option.
     public static Downsampling of(TableSchema schema) {
         var text = schema.options().get(ThinningOptions.DOWNSAMPLE);
-        return text == null ? new Downsampling(List.of()) : parse(text);
+        return text == null ? new Downsampling(List.of(), false) : parse(text);
     }
 
     /// @throws TerraneException.Rejected if the text is no value of the option
     public static Downsampling parse(String text) {
         var tiers = new ArrayList<Tier>();
-        for (var part : text.split(",", -1)) {
+        var ending = HISTOGRAMS.matcher(text);
+        boolean hasHistograms = ending.matches();
+        for (var part : (hasHistograms ? ending.group(1) : text).split(",", -1)) {
             var tier = tier(part.strip());
             if (!tiers.isEmpty() && !canFollow(tier, tiers.getLast())) {
                 throw invalid(
@@ -41,10 +48,14 @@ public record Downsampling(List<Tier> tiers) {
             }
             tiers.add(tier);
         }
-        return new Downsampling(List.copyOf(tiers));
+        return new Downsampling(List.copyOf(tiers), hasHistograms);
     }
 
     private static Tier tier(String text) {
+        if (text.toLowerCase(Locale.ROOT).contains("histogram")) {
+            throw invalid(
+                    "write ', with histograms' once, for all steps, behind a list of them", text);
+        }
         var parts = TIER.matcher(text);
         if (!parts.matches()) {
             throw invalid("expected an interval, the word after, and an age", text);

@@ -225,8 +225,7 @@ record FileReplacer(Dependencies uses, RegionReplica replica, Epoch epoch, Table
             return false; // a user may have taken a mistake back
         }
         var done =
-                FileThinning.ofMerged(files)
-                        .and(sieve.thinnedSeconds(), times)
+                sieve.addTo(FileThinning.ofMerged(files), times)
                         .withRules(thinning.rulesAt(times.to()));
         boolean isReplaced = replace(files, output.files(done));
         if (isReplaced) {

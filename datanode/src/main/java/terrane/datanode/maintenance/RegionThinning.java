@@ -160,7 +160,8 @@ final class RegionThinning {
                                 && isExpired.test(
                                         Labels.ofJson(labels)
                                                 .with(Labels.NAME, ThinningOptions.nameOf(dataId))),
-                intervalSeconds);
+                intervalSeconds,
+                downsampling.hasHistograms());
     }
 
     /// A checksum of all that [#sieve] depends on; 0 if it removes nothing. The manifest stores it,
@@ -168,6 +169,7 @@ final class RegionThinning {
     long rulesAt(long time) {
         var age = ageAt(time);
         var text = new StringBuilder().append(intervalSeconds(age));
+        text.append(intervalSeconds(age) > 0 && downsampling.hasHistograms() ? " histograms" : "");
         if (retention.rules().stream().anyMatch(rule -> rule.isDueAt(age))) {
             retention.rules().stream()
                     .map(rule -> (rule.isDueAt(age) ? "\n-" : "\n+") + rule.selector().text())

@@ -9,6 +9,7 @@ import terrane.core.RegionId;
 import terrane.core.TerraneException;
 import terrane.core.WalOffset;
 import terrane.core.WalPartition;
+import terrane.core.table.Downsampling;
 import terrane.core.table.TableSchema;
 import terrane.core.table.ThinningOptions;
 import terrane.core.time.ParallelTasks;
@@ -100,15 +101,19 @@ public final class TableRestorer {
         boolean isThinned =
                 ThinningOptions.areIn(table.table().options())
                         || table.regions().stream().anyMatch(Manifest::hasThinning);
+        boolean hasHistograms =
+                Downsampling.of(table.table().schema()).hasHistograms()
+                        || table.regions().stream().anyMatch(Manifest::lacksHistograms);
+        var needed = hasHistograms ? FormatLevel.THINNED_HISTOGRAMS : FormatLevel.METRICS;
         if (isThinned
                 && StorageMark.read(cluster)
-                        .filter(mark -> mark.level().isAtLeast(FormatLevel.METRICS))
+                        .filter(mark -> mark.level().isAtLeast(needed))
                         .isEmpty()) {
             throw TerraneException.rejected(
                     ErrorCode.FORMAT_TOO_OLD,
                     "a table with downsampling or retention by selector needs format level %s; run"
                             + " 'terrane upgrade' first: table=%s",
-                    FormatLevel.METRICS,
+                    needed,
                     table.table().name());
         }
     }

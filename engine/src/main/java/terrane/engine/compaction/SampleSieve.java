@@ -1,5 +1,11 @@
 package terrane.engine.compaction;
 
+import org.jspecify.annotations.Nullable;
+
+import terrane.core.TerraneException;
+import terrane.core.histogram.HistogramCodec;
+import terrane.core.histogram.NativeHistogram;
+import terrane.core.scan.TimeRange;
 import terrane.core.table.MetricTables;
 import terrane.core.table.TableSchema;
 import terrane.engine.manifest.FileThinning;
@@ -15,12 +21,16 @@ import java.util.function.BiPredicate;
 public final class SampleSieve implements RowSieve {
     private final BiPredicate<String, String> isExpired;
     private final long intervalSeconds;
+    private final boolean thinsHistograms;
     private long expiredRows;
     private long thinnedRows;
+    private boolean hasThinnedHistograms;
 
     /// @param isExpired takes the data id and the labels of a series, as they are stored
     /// @param intervalSeconds 0 keeps all samples of the other series
-    public SampleSieve(BiPredicate<String, String> isExpired, long intervalSeconds) {
+    public SampleSieve(
+            BiPredicate<String, String> isExpired, long intervalSeconds, boolean thinsHistograms) {
+        this.thinsHistograms = thinsHistograms;
         this.isExpired = isExpired;
         this.intervalSeconds = intervalSeconds;
     }
@@ -38,18 +48,26 @@ public final class SampleSieve implements RowSieve {
             } else if (intervalSeconds == 0) {
                 kept.set(from, to);
             } else {
-                var chosen = read(file, schema, from, to).end(dataId); // it ends with the name
+                var histograms = new BitSet();
+                // The data id ends with the name.
+                var chosen = read(file, schema, from, to, histograms).end(dataId);
                 chosen.stream().forEach(sample -> kept.set(from + sample));
                 thinnedRows += to - from - chosen.cardinality();
+                histograms.andNot(chosen);
+                hasThinnedHistograms |= !histograms.isEmpty();
             }
         }
         return kept;
     }
 
-    private SeriesThinner read(ParquetReader file, TableSchema schema, int from, int to)
+    /// @param histograms gets the numbers of the samples that are histograms and may be left out
+    private SeriesThinner read(
+            ParquetReader file, TableSchema schema, int from, int to, BitSet histograms)
             throws IOException {
         var thinner = new SeriesThinner(intervalSeconds * 1_000);
         var type = schema.timeIndex().type();
+        boolean readsHistograms =
+                thinsHistograms && file.footer().hasColumn(MetricTables.HISTOGRAM_COLUMN);
         for (int row = from; row < to; ) {
             var times = file.page(MetricTables.TIME_COLUMN, row);
             var values = file.page(MetricTables.VALUE_COLUMN, row);
@@ -57,7 +75,11 @@ public final class SampleSieve implements RowSieve {
                     row < end;
                     row++) {
                 long millis = FileThinning.millis(times.longs()[row - times.firstRow()], type);
-                if (values.isNull(row)) {
+                var histogram = readsHistograms && values.isNull(row) ? histogram(file, row) : null;
+                if (histogram != null) {
+                    thinner.add(millis, histogram);
+                    histograms.set(row - from);
+                } else if (values.isNull(row)) {
                     thinner.addWithoutValue(millis);
                 } else {
                     thinner.add(millis, values.doubles()[row - values.firstRow()]);
@@ -65,6 +87,21 @@ public final class SampleSieve implements RowSieve {
             }
         }
         return thinner;
+    }
+
+    /// Null for a stale marker. Also for bytes that are no histogram: they stay for their owner to
+    /// delete, and must not stop the compaction.
+    private static @Nullable NativeHistogram histogram(ParquetReader file, int row)
+            throws IOException {
+        var page = file.page(MetricTables.HISTOGRAM_COLUMN, row);
+        if (page.isNull(row)) {
+            return null;
+        }
+        try {
+            return HistogramCodec.decode(page.dictionary()[page.codes()[row - page.firstRow()]]);
+        } catch (TerraneException e) {
+            return null;
+        }
     }
 
     /// The rows that retention has removed.
@@ -77,8 +114,8 @@ public final class SampleSieve implements RowSieve {
         return thinnedRows;
     }
 
-    /// The interval by which rows were removed; 0 if downsampling has removed none.
-    public long thinnedSeconds() {
-        return thinnedRows == 0 ? 0 : intervalSeconds;
+    /// What a file with these times had lost before, and what downsampling has removed now.
+    public FileThinning addTo(FileThinning before, TimeRange times) {
+        return before.and(thinnedRows == 0 ? 0 : intervalSeconds, times, hasThinnedHistograms);
     }
 }

@@ -1,5 +1,8 @@
 package terrane.engine.compaction;
 
+import org.jspecify.annotations.Nullable;
+
+import terrane.core.histogram.NativeHistogram;
 import terrane.core.scan.ThinnedTimes;
 
 import java.util.BitSet;
@@ -7,11 +10,14 @@ import java.util.BitSet;
 /// Chooses the samples of one series that downsampling keeps. It keeps:
 ///
 /// - of each interval the first, the last, the least and the greatest;
-/// - each row without a number (a stale marker or a histogram), and the samples on both sides of it
-///   and of a stretch of NaN;
+/// - each row that is added without a value, and the samples on both sides of it, of a stretch of
+///   NaN, and of a stretch of histograms;
 /// - the second sample of a series that begins, from which a query learns how often it is scraped;
 /// - both samples of each fall, unless the series is a gauge. So a counter rises by the same
 ///   between any two samples that are left.
+///
+/// The count of a histogram stands for its value. A stretch of histograms also ends with a reset
+/// and with a change of their buckets' bounds.
 public final class SeriesThinner {
     /// A reset takes a counter far down. A series that falls by no more than half in so many steps,
     /// and in one of so many of its steps, is a gauge.
@@ -22,6 +28,7 @@ public final class SeriesThinner {
     private enum Kind {
         NUMBER,
         NAN,
+        HISTOGRAM,
         NO_VALUE
     }
 
@@ -38,6 +45,7 @@ public final class SeriesThinner {
     private Kind kind = Kind.NO_VALUE;
     private double value;
     private boolean isBeginning;
+    private @Nullable NativeHistogram histogram;
 
     /// Of the samples of one kind since the interval has begun.
     private int leastAt;
@@ -52,21 +60,32 @@ public final class SeriesThinner {
 
     /// Adds the next sample in order of time.
     public void add(long millis, double next) {
-        add(millis, Double.isNaN(next) ? Kind.NAN : Kind.NUMBER, next);
+        add(millis, Double.isNaN(next) ? Kind.NAN : Kind.NUMBER, next, false);
     }
 
-    /// Adds a stale marker or a histogram.
+    /// Adds a histogram that may be left out.
+    public void add(long millis, NativeHistogram next) {
+        boolean isBreak =
+                histogram != null
+                        && (!next.hasLayoutOf(histogram)
+                                || next.isGauge() != histogram.isGauge()
+                                || (!next.isGauge() && next.isResetSince(histogram)));
+        add(millis, Kind.HISTOGRAM, next.count(), isBreak);
+        histogram = next;
+    }
+
+    /// Adds a stale marker, or a histogram that must stay.
     public void addWithoutValue(long millis) {
-        add(millis, Kind.NO_VALUE, Double.NaN);
+        add(millis, Kind.NO_VALUE, Double.NaN, true);
     }
 
-    private void add(long millis, Kind nextKind, double next) {
+    private void add(long millis, Kind nextKind, double next, boolean isBreak) {
         long nextInterval = ThinnedTimes.intervalNumber(millis, intervalMillis);
         if (isBeginning) {
             kept.set(count);
         }
         isBeginning = count == 0 || nextInterval - 1 > interval;
-        if (count == 0 || nextInterval != interval || nextKind != kind || kind == Kind.NO_VALUE) {
+        if (count == 0 || nextInterval != interval || nextKind != kind || isBreak) {
             endStretch();
             kept.set(count);
             least = next;
@@ -80,7 +99,7 @@ public final class SeriesThinner {
             greatest = next;
             greatestAt = count;
         }
-        if (count > 0 && next < value) {
+        if (kind == Kind.NUMBER && nextKind == Kind.NUMBER && next < value) {
             falls.set(count - 1, count + 1);
             smallFalls += 2 * next >= value ? 1 : 0;
         }

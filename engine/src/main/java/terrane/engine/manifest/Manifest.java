@@ -233,6 +233,11 @@ public record Manifest(
                 deletions);
     }
 
+    /// Whether downsampling has removed native histograms, which only format level 18 can store.
+    public boolean lacksHistograms() {
+        return files.stream().anyMatch(file -> file.thinning().lacksHistograms());
+    }
+
     /// Whether a file has a [FileThinning], which only format level 4 can store.
     public boolean hasThinning() {
         return files.stream().anyMatch(file -> !file.thinning().equals(FileThinning.NONE));

@@ -32,6 +32,9 @@ public final class ManifestCodec {
     /// Only for a manifest with deletions, which needs format level 8.
     private static final int FORM_WITH_DELETIONS = 5;
 
+    /// Only for a manifest with thinned histograms, which needs format level 18.
+    private static final int FORM_WITH_HISTOGRAMS = 6;
+
     private static final long DAY_SECONDS = 86_400;
     private static final int CHECKSUM_BYTES = 4;
     private static final int DIGEST_BYTES = 16;
@@ -58,7 +61,7 @@ public final class ManifestCodec {
                 (o, file) -> {
                     file(o, file);
                     if (hasThinning) {
-                        thinning(o, file.thinning());
+                        thinning(o, file.thinning(), form);
                     }
                     if (hasLineage) {
                         o.optional(file.inheritance(), ManifestCodec::inheritance);
@@ -84,6 +87,9 @@ public final class ManifestCodec {
 
     /// Each form has the fields of the lower ones.
     private static int lowestForm(Manifest manifest) {
+        if (manifest.lacksHistograms()) {
+            return FORM_WITH_HISTOGRAMS;
+        }
         if (!manifest.deletions().isEmpty()) {
             return FORM_WITH_DELETIONS;
         }
@@ -133,7 +139,7 @@ public final class ManifestCodec {
         }
         // Check the form first: a newer one may have another checksum.
         int form = Byte.toUnsignedInt(bytes[0]);
-        if (form != FORM_WITHOUT_THINNING && (form < FORM || form > FORM_WITH_DELETIONS)) {
+        if (form != FORM_WITHOUT_THINNING && (form < FORM || form > FORM_WITH_HISTOGRAMS)) {
             throw new ByteReader(bytes)
                     .corrupt(
                             "manifest has version %d, this program reads %d and %d to %d"
@@ -141,7 +147,7 @@ public final class ManifestCodec {
                                             form,
                                             FORM_WITHOUT_THINNING,
                                             FORM,
-                                            FORM_WITH_DELETIONS));
+                                            FORM_WITH_HISTOGRAMS));
         }
         int expected = new ByteReader(bytes, length, CHECKSUM_BYTES).i32();
         if (checksum(bytes, length) != expected) {
@@ -184,7 +190,7 @@ public final class ManifestCodec {
     }
 
     private static Manifest.DataFile file(ByteReader in, int form) {
-        var file = form == FORM_WITHOUT_THINNING ? file(in) : file(in).with(thinning(in));
+        var file = form == FORM_WITHOUT_THINNING ? file(in) : file(in).with(thinning(in, form));
         return form >= FORM_WITH_LINEAGE
                 ? in.optional(ManifestCodec::inheritance)
                         .map(from -> file.inherited(from, file.lastOffset()))
@@ -243,14 +249,17 @@ public final class ManifestCodec {
                 in.bool());
     }
 
-    private static void thinning(ByteWriter out, FileThinning thinning) {
+    private static void thinning(ByteWriter out, FileThinning thinning, int form) {
         out.varint(thinning.rules()).varint(thinning.intervalSeconds());
         if (thinning.intervalSeconds() > 0) {
             out.signed(thinning.times().from()).signed(thinning.times().to());
+            if (form >= FORM_WITH_HISTOGRAMS) {
+                out.bool(thinning.lacksHistograms());
+            }
         }
     }
 
-    private static FileThinning thinning(ByteReader in) {
+    private static FileThinning thinning(ByteReader in, int form) {
         var applied = FileThinning.NONE.withRules(in.varint());
         long seconds = in.varint();
         if (seconds == 0) {
@@ -259,7 +268,8 @@ public final class ManifestCodec {
         if (seconds < 0 || DAY_SECONDS % seconds != 0) {
             throw in.corrupt("interval of a thinned file");
         }
-        return applied.and(seconds, new TimeRange(in.signed(), in.signed()));
+        var times = new TimeRange(in.signed(), in.signed());
+        return applied.and(seconds, times, form >= FORM_WITH_HISTOGRAMS && in.bool());
     }
 
     private static int checksum(byte[] bytes, int length) {

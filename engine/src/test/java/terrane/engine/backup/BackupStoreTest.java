@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import terrane.core.ClusterId;
 import terrane.core.Epoch;
@@ -203,9 +205,11 @@ class BackupStoreTest {
         }
     }
 
-    @Test
-    void thinnedFileIsRestoredAsSuchIfTheClusterCanReadThat() throws Exception {
-        var thinning = new FileThinning(7, 300, new TimeRange(1_000, 2_000));
+    @ParameterizedTest
+    @CsvSource({"false, 4", "true, 18"})
+    void thinnedFileIsRestoredAsSuchIfTheClusterCanReadThat(boolean lacksHistograms, int level)
+            throws Exception {
+        var thinning = new FileThinning(7, 300, new TimeRange(1_000, 2_000), lacksHistograms);
         var files = List.of(write(1, 1_000, OFFSET).with(thinning));
         copy(files);
         backups.add(backup("monday", files));
@@ -215,7 +219,12 @@ class BackupStoreTest {
         assertThatThrownBy(() -> restorer.restore(table, "restores/7/", (_, _) -> {}))
                 .hasMessageContaining("terrane upgrade");
 
-        new StorageMark(new ClusterId(new UUID(3, 4)), FormatLevel.METRICS).write(other);
+        var cluster = new ClusterId(new UUID(3, 4));
+        new StorageMark(cluster, new FormatLevel(level - 1)).write(other);
+        assertThatThrownBy(() -> restorer.restore(table, "restores/7/", (_, _) -> {}))
+                .hasMessageContaining("format level " + level);
+
+        new StorageMark(cluster, new FormatLevel(level)).write(other);
         restorer.restore(table, "restores/7/", (_, _) -> {});
         var region = new TableId(2000).region(0);
         assertThat(RegionCopy.open(other, new SystemClock(), "restores/7/0/", 1, region).files())

@@ -4,7 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
+import terrane.core.histogram.HistogramBuckets;
+import terrane.core.histogram.NativeHistogram;
+import terrane.core.histogram.NativeHistogram.ResetHint;
+
 import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 class SeriesThinnerTest {
     private static final double STALE = Double.NEGATIVE_INFINITY;
@@ -20,6 +26,39 @@ class SeriesThinnerTest {
             }
         }
         return thinner.end(metric).stream().boxed().toList();
+    }
+
+    private static List<Integer> kept(Stream<NativeHistogram> histograms) {
+        var thinner = new SeriesThinner(10);
+        var all = histograms.toList();
+        for (int i = 0; i < all.size(); i++) {
+            thinner.add(i + 1, all.get(i));
+        }
+        return thinner.end("h").stream().boxed().toList();
+    }
+
+    private static NativeHistogram histogram(double bound, double below, double above) {
+        return NativeHistogram.custom(
+                new double[] {bound}, below + above, 1, HistogramBuckets.of(0, below, above));
+    }
+
+    @Test
+    void histogramsKeepBothSamplesOfAResetThatOnlyABucketShows() {
+        assertThat(kept(IntStream.range(0, 15).mapToObj(i -> histogram(1, i < 5 ? 3 : 1, 9 * i))))
+                .containsExactly(0, 1, 4, 5, 9, 10, 14);
+    }
+
+    @Test
+    void histogramsKeepBothSamplesOfAChangeOfBounds() {
+        assertThat(kept(IntStream.range(0, 10).mapToObj(i -> histogram(i < 5 ? 1 : 2, i, i))))
+                .containsExactly(0, 1, 4, 5, 9);
+    }
+
+    @Test
+    void gaugeHistogramsKeepTheExtremesOfTheirCount() {
+        var counts = IntStream.of(50, 49, 48, 47, 60, 55, 54, 40, 45, 44);
+        assertThat(kept(counts.mapToObj(n -> histogram(1, n, 0).withHint(ResetHint.GAUGE))))
+                .containsExactly(0, 1, 4, 7, 9);
     }
 
     @Test

@@ -48,7 +48,9 @@ class ManifestCodecTest {
         var seen = FileThinning.NONE.withRules(0x1_0000_0000L);
         var files =
                 List.of(
-                        plain.files().getFirst().with(seen.and(300, new TimeRange(-3, 7_200_000))),
+                        plain.files()
+                                .getFirst()
+                                .with(seen.and(300, new TimeRange(-3, 7_200_000), false)),
                         plain.files().getLast().with(seen),
                         Manifests.file("data/6-00000000000000cc.parquet"));
         var thinned =
@@ -109,6 +111,25 @@ class ManifestCodecTest {
         assertThat(ManifestCodec.decode(golden(5))).isEqualTo(manifest);
         var flushed = Manifests.withFile(manifest, "data/7-00000000000000cc.parquet");
         assertThat(flushed.deletions()).isEqualTo(deletions);
+    }
+
+    @Test
+    void thinnedHistogramsHaveAFormOfTheirOwn() throws IOException {
+        var plain = Manifests.withHold();
+        var seen = FileThinning.NONE.withRules(7);
+        var times = new TimeRange(-3, 7_200_000);
+        var files =
+                List.of(
+                        plain.files().getFirst().with(seen.and(300, times, true)),
+                        plain.files().getLast().with(seen.and(60, times, false)),
+                        Manifests.file("data/6-00000000000000cc.parquet").with(seen));
+        var thinned =
+                plain.withContent(
+                        plain.schema(), plain.flushed(), plain.fenceEpoch(), files, plain.keys());
+        assertThat(HexFormat.of().formatHex(ManifestCodec.encode(thinned)))
+                .isEqualTo(HexFormat.of().formatHex(golden(6)));
+        assertThat(ManifestCodec.decode(golden(6))).isEqualTo(thinned);
+        assertThat(FileThinning.ofMerged(files).lacksHistograms()).isTrue();
     }
 
     @Test

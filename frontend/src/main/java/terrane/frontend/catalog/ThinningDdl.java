@@ -125,6 +125,9 @@ final class ThinningDdl {
                     Durations.format(ttl.get()), Durations.format(oldest));
         }
         metasrv.level().require(FormatLevel.METRICS, "downsampling or retention by selector");
+        if (Downsampling.of(schema).hasHistograms()) {
+            metasrv.level().require(FormatLevel.THINNED_HISTOGRAMS, "downsampling of histograms");
+        }
     }
 
     private static TerraneException invalid(String format, Object... values) {

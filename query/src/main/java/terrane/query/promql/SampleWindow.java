@@ -14,6 +14,7 @@ import terrane.query.promql.PromExpr.Edges;
 import terrane.query.promql.histogram.HistogramWindow;
 import terrane.query.promql.histogram.PromAnnotations;
 import terrane.query.promql.histogram.StepSink;
+import terrane.query.promql.thinning.ThinnedEdges;
 import terrane.query.promql.thinning.ThinnedWindow;
 import terrane.query.promql.window.PaneWindows;
 import terrane.query.promql.window.SlidingFunction;
@@ -95,7 +96,7 @@ final class SampleWindow {
         private int nextStep;
         private boolean isEnded;
 
-        /// In thinned times, where stale markers or histograms follow a float.
+        /// In thinned times, where stale markers begin, or histograms follow floats.
         private NavigableSet<Long> breaks = Collections.emptyNavigableSet();
 
         boolean takesHistograms() {
@@ -333,7 +334,8 @@ final class SampleWindow {
         if (series.histograms != null) {
             var floats =
                     new HistogramWindow.Floats(times, values, firstSamples, endSamples, results);
-            series.histograms.compute(series.nextStep, step, floats);
+            var ofHistograms = margin(series) > 0 ? thinned.ofHistograms() : ThinnedTimes.NONE;
+            series.histograms.compute(series.nextStep, step, floats, ofHistograms, series.breaks);
             if (needsOnlyLast && margin(series) == 0) {
                 series.histograms.keepLast();
             }
@@ -360,9 +362,10 @@ final class SampleWindow {
     }
 
     private void correctThinned(Progress series, int endStep) {
-        var window =
-                new ThinnedWindow(
-                        thinned, rollup, times, values, count, series.breaks, this::value);
+        var edges =
+                new ThinnedEdges(
+                        thinned, rollup, times, count, i -> isAbsent(values[i]), series.breaks);
+        var window = new ThinnedWindow(edges, values, this::value);
         for (int step = series.nextStep; step < endStep; step++) {
             memory.checkpoint();
             results[step] =

@@ -7,6 +7,7 @@ import terrane.core.histogram.NativeHistogram.ResetHint;
 import terrane.query.promql.PromExpr.Edges;
 import terrane.query.promql.Rollup;
 import terrane.query.promql.RollupFunction;
+import terrane.query.promql.thinning.ThinnedEdges;
 
 /// Computes `rate` and its kin over a window that has only histograms. A method returns null if the
 /// window has no result.
@@ -48,6 +49,33 @@ record HistogramChange(
                 ? last.changeSince(
                         first, factor * extrapolation(from, to, end, last.count() - first.count()))
                 : null;
+    }
+
+    /// For `rate`, `increase` and `delta` in thinned times.
+    @Nullable NativeHistogram overThinned(ThinnedEdges edges, ThinnedEdges.Change window) {
+        int from = window.from();
+        int to = window.to();
+        int behind = window.isEndOpen() ? to + 1 : to;
+        checkKind(window.isStartOpen() ? from - 1 : from, behind);
+        var first =
+                window.isStartOpen()
+                        ? before(from, edges.share(from, window.firstTime()))
+                        : samples.get(from);
+        var last =
+                window.isEndOpen()
+                        ? before(to, edges.share(to, window.lastTime()))
+                        : samples.get(to - 1);
+        if (first == null || last == null) {
+            return null;
+        }
+        // As in other times, what was counted before an early reset has no part in the result.
+        var change =
+                !window.isStartOpen() && samples.isReset(from + 1)
+                        ? plusResets(last, from + 2, behind)
+                        : plusResets(subtract(last, first), from + 1, behind);
+        return change == null
+                ? null
+                : change.times(edges.factor(window, first.count(), change.count()));
     }
 
     private double extrapolation(int from, int to, long end, double change) {
@@ -100,13 +128,18 @@ record HistogramChange(
         if (rollup.edges() != Edges.SMOOTHED || next >= to || samples.time(last) >= time) {
             return samples.get(last);
         }
-        double share =
-                (double) (time - samples.time(last)) / (samples.time(next) - samples.time(last));
+        return before(
+                next,
+                (double) (time - samples.time(last)) / (samples.time(next) - samples.time(last)));
+    }
+
+    /// The value after a share of the way to the sample `next` from the one before it.
+    private @Nullable NativeHistogram before(int next, double share) {
         if (samples.isReset(next)) {
             return samples.get(next).times(share);
         }
-        return areCompatible(samples.get(last), samples.get(next), "addition")
-                ? samples.get(last).combine(samples.get(next), (a, b) -> a + (b - a) * share)
+        return areCompatible(samples.get(next - 1), samples.get(next), "addition")
+                ? samples.get(next - 1).combine(samples.get(next), (a, b) -> a + (b - a) * share)
                 : null;
     }
 

@@ -84,6 +84,10 @@ final class HistogramSamples {
         return samples.get(place).time();
     }
 
+    long[] times() {
+        return samples.stream().mapToLong(Sample::time).toArray();
+    }
+
     boolean isReset(int place) {
         return samples.get(place).isReset();
     }

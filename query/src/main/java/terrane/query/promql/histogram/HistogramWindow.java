@@ -5,10 +5,17 @@ import static terrane.core.scan.SampleSink.ABSENT;
 import org.jspecify.annotations.Nullable;
 
 import terrane.core.histogram.NativeHistogram;
+import terrane.core.scan.ThinnedTimes;
 import terrane.query.promql.PromExpr.Edges;
 import terrane.query.promql.QueryMemory;
 import terrane.query.promql.Rollup;
 import terrane.query.promql.RollupFunction;
+import terrane.query.promql.thinning.ThinnedEdges;
+import terrane.query.promql.thinning.ThinnedEdges.Change;
+import terrane.query.promql.thinning.ThinnedEdges.Fixed;
+import terrane.query.promql.thinning.ThinnedEdges.Samples;
+
+import java.util.NavigableSet;
 
 /// Computes a [Rollup] for the windows of one series that have histograms. The results over its
 /// floats are computed first, as if it had no histograms; this corrects them.
@@ -81,26 +88,62 @@ public final class HistogramWindow {
     }
 
     /// Computes some steps, and forgets the samples that later ones do not need.
-    public void compute(int firstStep, int endStep, Floats floats) {
+    ///
+    /// @param thinned where histograms have been removed
+    /// @param breaks see [ThinnedEdges]
+    public void compute(
+            int firstStep,
+            int endStep,
+            Floats floats,
+            ThinnedTimes thinned,
+            NavigableSet<Long> breaks) {
         var ends = rollup.ends();
+        long margin = thinned.margin(ends.time(firstStep) - rollup.before(), ends.end());
+        var edges =
+                margin == 0 || firstStep == endStep
+                        ? null
+                        : new ThinnedEdges(
+                                thinned,
+                                rollup,
+                                samples.times(),
+                                samples.size(),
+                                _ -> false,
+                                breaks);
         int from = 0;
         int to = 0;
         for (int step = firstStep; step < endStep; step++) {
             from = samples.behind(from, ends.time(step) - rollup.before());
             to = samples.behind(to, ends.time(step) + rollup.after());
-            if (from < to) {
+            if (edges != null) {
+                memory.checkpoint();
+                floats.results()[step] = thinnedValue(edges, from, to, step, floats);
+            } else if (from < to) {
                 memory.checkpoint();
                 floats.results()[step] = value(from, to, step, floats);
             }
         }
         samples.dropUntil(
-                endStep == ends.count() ? Long.MAX_VALUE : ends.time(endStep) - rollup.before());
+                endStep == ends.count()
+                        ? Long.MAX_VALUE
+                        : ends.time(endStep) - rollup.before() - margin);
         dueSize = 2 * samples.size() + BATCH_SAMPLES;
     }
 
     /// For a function that looks only at the last sample of a window.
     public void keepLast() {
         samples.dropUntil(lastTime - 1);
+    }
+
+    /// As [#value], for a window that may lack histograms, or have none left.
+    private double thinnedValue(ThinnedEdges edges, int from, int to, int step, Floats floats) {
+        double ofFloats = floats.results()[step];
+        return switch (edges.reading(step, from, to)) {
+            case Fixed.ZERO -> 0;
+            case Samples wider -> value(wider.from(), wider.to(), step, floats);
+            case Change window when floats.count(step) == 0 ->
+                    put(step, change.overThinned(edges, window));
+            default -> from < to ? value(from, to, step, floats) : ofFloats;
+        };
     }
 
     /// @return the float of the step; absent if it has a histogram or nothing
