@@ -1,5 +1,7 @@
 package terrane.engine.aggregate;
 
+import org.jspecify.annotations.Nullable;
+
 import terrane.core.scan.AggregateRequest;
 import terrane.core.scan.AggregateRequest.Aggregate;
 import terrane.core.scan.AggregateRequest.Function;
@@ -190,7 +192,7 @@ final class SeriesAggregation implements Closeable {
         if (count == 0) {
             return;
         }
-        divide(from, to, group);
+        divide(from, to, group, mask);
         var runs = spans;
         if (mask != null && count < to - from) {
             passed.select(spans, mask, from);
@@ -218,7 +220,9 @@ final class SeriesAggregation implements Closeable {
     }
 
     /// Cuts rows of one series where a span of time ends.
-    private void divide(int from, int to, int group) throws IOException {
+    ///
+    /// @param mask the rows that pass, if not all do. Spans without any may be left out
+    private void divide(int from, int to, int group, long @Nullable [] mask) throws IOException {
         if (ignoresTimes) {
             spans.clear();
             spans.add(from, to, states.state(group, 0));
@@ -229,22 +233,23 @@ final class SeriesAggregation implements Closeable {
         if (rows.hasTimesOf(divided)) {
             spans.move(from - dividedFrom, states.statesBetween(dividedGroup, group));
         } else {
-            findSpans(page, from, to, group);
+            // Regular times are divided whole, because the next series mostly has the same.
+            findSpans(page, from, to, group, rows.interval() > 0 ? null : mask);
             divided = rows;
         }
         dividedFrom = from;
         dividedGroup = group;
     }
 
-    private void findSpans(TimePage page, int from, int to, int group) {
+    private void findSpans(TimePage page, int from, int to, int group, long @Nullable [] mask) {
         spans.clear();
-        int at = from;
+        int at = mask == null ? from : from + Masks.firstSet(mask, 0, to - from);
         while (at < to) {
             long bucket = states.bucket(page.time(at));
             long bucketEnd = states.bucketEnd(bucket);
             int next = bucketEnd == Long.MAX_VALUE ? to : page.firstAtOrAfter(at, to, bucketEnd);
             spans.add(at, next, states.state(group, bucket));
-            at = next;
+            at = mask == null ? next : from + Masks.firstSet(mask, next - from, to - from);
         }
     }
 

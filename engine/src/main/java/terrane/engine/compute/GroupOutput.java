@@ -9,12 +9,14 @@ import terrane.core.scan.RowExpr;
 import terrane.core.scan.TimeRange;
 import terrane.engine.group.GroupCache;
 import terrane.engine.group.KeyTable;
+import terrane.engine.group.SpanGroups;
 import terrane.engine.series.RowCollector;
 
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /// Keeps the first row and the partial aggregates of each group. Groups by tags and spans of time
@@ -62,11 +64,18 @@ final class GroupOutput implements PieceOutput {
     private int firstCount;
     private final int[] groupOfValue = new int[RowBlock.ROWS_MAX / 2];
 
-    private final PackedKeys packedKeys = new PackedKeys();
+    private final PackedKeys packedKeys;
     private final GroupCache cache = new GroupCache();
 
     /// Numbers the pairs of tags and span, for the cache.
     private final KeyTable contexts = new KeyTable(NULLS);
+
+    /// For short spans. Its lines are the numbers of the tags, or with other keys those of
+    /// [#lines].
+    private final @Nullable SpanGroups spanGroups;
+
+    private final KeyTable lines = new KeyTable(2);
+    private final GroupCache recentLines = new GroupCache();
 
     /// Of the block; null if its keys do not fit into one integer.
     private long @Nullable [] packed;
@@ -94,6 +103,7 @@ final class GroupOutput implements PieceOutput {
         ExprCompiler.check(
                 shape.keys().size() <= Long.SIZE && spans.stream().allMatch(s -> s.length() > 0),
                 shape);
+        this.spanGroups = spans.map(SpanGroups::new).orElse(null);
         this.times = compiler.compile(new RowExpr.Stored(compiler.timeId()));
         this.partials =
                 shape.partials().stream()
@@ -122,6 +132,7 @@ final class GroupOutput implements PieceOutput {
                         groupsMax);
         this.groups = new KeyTable(key.length);
         this.values = new RowVector[rowKeys.size()];
+        this.packedKeys = new PackedKeys(rowKeys.size());
     }
 
     @Override
@@ -257,8 +268,10 @@ final class GroupOutput implements PieceOutput {
             selected[count] = row;
             count += passed == null ? 1 : (int) passed[row];
         }
-        if (rowTimes != null) {
+        if (rowTimes != null && values.length == 0) {
             findBySpans(block, rowTimes, count);
+        } else if (rowTimes != null) {
+            findBySpansAndValues(block, rowTimes, count);
         } else if (packed != null && count > 0) {
             findPacked(block, packed, count);
         } else {
@@ -271,28 +284,59 @@ final class GroupOutput implements PieceOutput {
         }
     }
 
-    /// A division takes longer than all else, and mostly a span follows the one before.
+    /// Without other keys than tags and spans.
     private void findBySpans(RowBlock block, long[] rowTimes, int count) {
-        var all = spans.orElseThrow();
+        var known = Objects.requireNonNull(spanGroups);
+        int line = (int) key[0];
         long last = 0;
         int group = -1;
         for (int i = 0; i < count; i++) {
             long time = rowTimes[selected[i]];
-            boolean isNew = group < 0 || time > last;
-            if (isNew && group >= 0 && all.isInNext(last, time)) {
-                key[SPAN] = last + 1;
-                last += all.length();
-            } else if (isNew) {
-                key[SPAN] = all.of(time);
-                last = all.last(time);
-            }
-            if (values.length > 0) {
-                group = groupOfRow(block, selected[i]);
-            } else if (isNew) {
-                group = cachedGroup(block, selected[i], (int) key[0], key[SPAN]);
+            if (group < 0 || time > last) {
+                last = known.moveTo(time);
+                group = groupOfLine(known, line, block, selected[i]);
             }
             groupOf[i] = group;
         }
+    }
+
+    private void findBySpansAndValues(RowBlock block, long[] rowTimes, int count) {
+        var known = Objects.requireNonNull(spanGroups);
+        long[] keys = packed;
+        long[] valid = complete;
+        long last = 0;
+        for (int i = 0; i < count; i++) {
+            int row = selected[i];
+            if (i == 0 || rowTimes[row] > last) {
+                last = known.moveTo(rowTimes[row]);
+            }
+            if (keys == null || (valid != null && valid[row] == 0)) {
+                key[SPAN] = known.firstTime();
+                groupOf[i] = groupOfRow(block, row);
+            } else {
+                groupOf[i] = groupOfLine(known, line(keys[row]), block, row);
+            }
+        }
+    }
+
+    /// The number of the current tags with these values.
+    private int line(long packedKey) {
+        int line = recentLines.find((int) key[0], packedKey);
+        if (line < 0) {
+            line = lines.number(new long[] {key[0], packedKey});
+            recentLines.put((int) key[0], packedKey, line);
+        }
+        return line;
+    }
+
+    private int groupOfLine(SpanGroups known, int line, RowBlock block, int row) {
+        int group = known.find(line);
+        if (group < 0) {
+            key[SPAN] = known.firstTime();
+            group = groupOfRow(block, row);
+            known.put(line, group);
+        }
+        return group;
     }
 
     private void findPacked(RowBlock block, long[] keys, int count) {

@@ -77,6 +77,9 @@ public final class OrdinaryQueries {
             except: SELECT hostname FROM %1$s EXCEPT SELECT hostname FROM %1$s WHERE usage_user > 99
             newest-buckets: SELECT date_trunc('minute', greptime_timestamp) AS minute, \
               avg(usage_user + usage_system) FROM %1$s GROUP BY minute ORDER BY minute DESC LIMIT 5
+            each-time: SELECT greptime_timestamp, region, max(usage_user) FROM %1$s GROUP BY 1, 2
+            heat-map: SELECT date_trunc('minute', greptime_timestamp), floor(usage_user / 10), \
+              count(*) FROM %1$s GROUP BY 1, 2
             active-hosts: SELECT date_trunc('minute', greptime_timestamp) AS minute, \
             count(DISTINCT hostname) FROM %1$s GROUP BY minute ORDER BY minute
             sum-of-averages: SELECT minute, sum(mean) FROM (SELECT hostname, date_trunc('minute', \
