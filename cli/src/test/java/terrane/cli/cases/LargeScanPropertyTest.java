@@ -190,6 +190,7 @@ FROM range($rows) r(i)
                     List.of(
                             "__quantile_of_ranks('', 0.5)",
                             "__float_quantile_of_ranks('', 0.5)",
+                            "__centered_quantile_of_ranks('', 0.5)",
                             "__discrete_quantile_of_ranks('', 0.5, '')")) {
                 assertThat(session.runOnce("SELECT " + name).error())
                         .isEqualTo(

@@ -111,6 +111,16 @@ public final class PartialFunctions {
                 : low + (values.applyAsDouble((long) Math.ceil(rank)) - low) * share;
     }
 
+    /// Each value stands at the centre of its share. That is what the digest of `approx_quantile`
+    /// gives for few values, and estimates for many.
+    static double centeredQuantile(long total, LongToDoubleFunction values, double fraction) {
+        double rank = Math.clamp((double) total * fraction - 0.5, 0, (double) (total - 1));
+        double low = values.applyAsDouble((long) Math.floor(rank));
+        double high = values.applyAsDouble((long) Math.ceil(rank));
+        double share = rank - Math.floor(rank);
+        return Math.max(low, Math.min(high, low * (1 - share) + high * share));
+    }
+
     /// Chooses a value as `quantile_disc` does.
     ///
     /// @param decimal the fraction once more if it is a DECIMAL, which is not rounded; else empty

@@ -74,6 +74,14 @@ public final class RankFunctions {
                             return PartialFunctions.floatQuantile(
                                     values.total(), rank -> valueAt(values, rank), row.real(1));
                         });
+        new Signature("__centered_" + SUFFIX, DOUBLE, VARCHAR, DOUBLE)
+                .register(
+                        connection,
+                        row -> {
+                            var values = read(row.text(0));
+                            return PartialFunctions.centeredQuantile(
+                                    values.total(), rank -> valueAt(values, rank), row.real(1));
+                        });
         new Signature("__discrete_" + SUFFIX, DOUBLE, VARCHAR, DOUBLE, VARCHAR)
                 .register(
                         connection,

@@ -41,6 +41,7 @@ public final class QueryAnalyzer {
                     "sleep_ms",
                     "__quantile_of_ranks",
                     "__float_quantile_of_ranks",
+                    "__centered_quantile_of_ranks",
                     "__discrete_quantile_of_ranks",
                     "write_log",
                     "getenv",

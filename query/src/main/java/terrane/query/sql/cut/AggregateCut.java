@@ -239,7 +239,7 @@ final class AggregateCut {
                                         covariance(0, 0, 0),
                                         covariance(1, 1, 0));
                 case "median:1" -> quantile(written.argument(0), Expr.ofNumber("0.5"));
-                case "quantile_cont:2", "quantile_disc:2", "quantile:2" ->
+                case "quantile_cont:2", "quantile_disc:2", "quantile:2", "approx_quantile:2" ->
                         quantile(written.argument(0), all.getLast());
                 case "arg_min:2", "argmin:2", "min_by:2" -> at(true, all.getLast(), false);
                 case "arg_max:2", "argmax:2", "max_by:2" -> at(false, all.getLast(), false);
@@ -469,7 +469,8 @@ final class AggregateCut {
             unless(quantiles.isPresent(), call.function() + " needs all rows");
             var resolved = source.resolve(value);
             if (scope.mayHaveWindows() && canCompute(resolved)) {
-                var real = builder.build(resolved, ScanType.DOUBLE);
+                var real =
+                        quantiles.orElseThrow().counted(builder.build(resolved, ScanType.DOUBLE));
                 return quantiles
                         .orElseThrow()
                         .sql(
@@ -481,7 +482,7 @@ final class AggregateCut {
                                                 List.of(),
                                                 List.of(ColumnType.STRING))));
             }
-            unless(!quantiles.orElseThrow().isFloat(), call.function() + " needs all rows");
+            unless(!quantiles.orElseThrow().needsBuckets(), call.function() + " needs all rows");
             keep(value);
             return quantiles.orElseThrow().sql(VALUE, rowCount());
         }

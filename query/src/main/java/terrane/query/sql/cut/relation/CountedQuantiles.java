@@ -1,6 +1,8 @@
 package terrane.query.sql.cut.relation;
 
 import terrane.core.Quoting;
+import terrane.core.scan.RowExpr;
+import terrane.core.scan.RowExpr.Operation;
 import terrane.duckdb.function.PartialFunctions;
 import terrane.duckdb.function.RankFunctions;
 import terrane.query.sql.analyze.Binder;
@@ -15,17 +17,25 @@ import java.util.stream.Collectors;
 /// Computes percentiles from rows that each have a value, and how often it occurs.
 ///
 /// @param discrete the type of the result, if that is one of the values
-/// @param isFloat whether the values are FLOAT, which only [#sql(String)] takes
+/// @param centered the type of the result of `approx_quantile`
+/// @param isFloat whether the values are FLOAT
 /// @param isList whether the result is a list, with an element for each fraction
 public record CountedQuantiles(
-        Optional<SqlType> discrete, boolean isFloat, List<Fraction> fractions, boolean isList) {
+        Optional<SqlType> discrete,
+        Optional<SqlType> centered,
+        boolean isFloat,
+        List<Fraction> fractions,
+        boolean isList) {
     /// Each takes a pass over the counts.
     private static final int FRACTIONS_MAX = 16;
+
+    /// Those for which `approx_quantile` has a result of the same type.
+    private static final String CENTERED_TYPES = "DOUBLE|FLOAT|TINYINT|SMALLINT|INTEGER|BIGINT";
 
     /// @param decimal its digits if it is a DECIMAL; otherwise empty
     public record Fraction(double value, String decimal) {}
 
-    /// @param function `median`, or one of DuckDB's exact quantiles
+    /// @param function `median`, `approx_quantile`, or one of DuckDB's exact quantiles
     /// @param type of the values
     /// @param fractionType of the fraction, or of the list of them
     /// @return empty if DuckDB must compute it from all rows
@@ -34,9 +44,10 @@ public record CountedQuantiles(
         boolean isList = fraction.function().equals("list_value");
         boolean isDecimal = fractionType.name().startsWith("DECIMAL");
         var written = isList ? fraction.arguments() : List.of(fraction);
+        var centered = Optional.of(type).filter(_ -> function.equals("approx_quantile"));
         var fractions = new ArrayList<Fraction>();
         for (var each : written) {
-            binder.value(each.cast("DOUBLE"))
+            binder.value((centered.isEmpty() ? each : each.cast("FLOAT")).cast("DOUBLE"))
                     .map(PartialFunctions::parse)
                     .filter(value -> value >= 0 && value <= 1)
                     .map(value ->
@@ -45,14 +56,29 @@ public record CountedQuantiles(
         }
         boolean isPossible =
                 (type.isInteger() || type.name().matches("DOUBLE|FLOAT"))
+                        && (centered.isEmpty() || type.name().matches(CENTERED_TYPES))
                         && !fractions.isEmpty()
                         && fractions.size() == written.size()
                         && fractions.size() <= FRACTIONS_MAX;
         var discrete = Optional.of(type).filter(_ -> function.matches("quantile(_disc)?"));
         return Optional.of(
                         new CountedQuantiles(
-                                discrete, type.name().equals("FLOAT"), fractions, isList))
+                                discrete, centered, type.name().equals("FLOAT"), fractions, isList))
                 .filter(_ -> isPossible);
+    }
+
+    /// Whether only [#sql(String)] can compute it.
+    public boolean needsBuckets() {
+        return isFloat || centered.isPresent();
+    }
+
+    /// What the buckets count of a double: `approx_quantile` leaves out NaN and the infinities.
+    public RowExpr counted(RowExpr value) {
+        var infinity = new RowExpr.RealValue(Double.POSITIVE_INFINITY);
+        var isFinite = Operation.LESS.of(Operation.ABS.of(value), infinity);
+        return centered.isEmpty()
+                ? value
+                : Operation.IF.of(isFinite, value, new RowExpr.NullValue(true));
     }
 
     /// The aggregate, in DuckDB's SQL.
@@ -79,6 +105,16 @@ public record CountedQuantiles(
 
     private String one(String counts, String function, Fraction fraction) {
         String arguments = "%s, '%s'::DOUBLE".formatted(counts, fraction.value());
+        if (centered.isPresent()) {
+            // The greatest integers are too large as doubles.
+            return (centered.get().name().equals("BIGINT")
+                            ? "CASE WHEN %1$s >= 2 ^ 63 THEN 9223372036854775807 ELSE %1$s::%2$s"
+                                  + " END"
+                            : "CAST(%s AS %s)")
+                    .formatted(
+                            "__centered_%s(%s)".formatted(function, arguments),
+                            centered.get().name());
+        }
         return discrete.isEmpty()
                 ? (isFloat ? "CAST(__float_%s(%s) AS FLOAT)" : "__%s(%s)")
                         .formatted(function, arguments)
