@@ -116,6 +116,10 @@ class MonitoringE2E {
                                     .asString()
                                     .equals("firing"));
             var since = get(cluster, "alerts?").at("/alerts/0/activeAt").asString();
+            assertThat(get(cluster, "rules?type=alert").at("/groups/0/rules/0/alerts")).hasSize(1);
+            var rule = get(cluster, "rules?type=alert&exclude_alerts=true").at("/groups/0/rules/0");
+            assertThat(rule.get("state").asString()).isEqualTo("firing");
+            assertThat(rule.get("alerts")).isEmpty();
 
             cluster.frontend().kill();
             cluster.restart(cluster.frontend());
