@@ -10,8 +10,13 @@ INSERT INTO t VALUES ('h0', '2024-01-01', 'NaN', 'Infinity', NULL, NULL, NULL), 
 SELECT approx_quantile(d, 0.5), approx_quantile(d, [0, 0.125, 0.75, 1]), approx_quantile(f, 0.375), approx_quantile(i, 0.5),
   approx_quantile(b, 0.875), round(approx_quantile(d, 0.9), 9) FROM t;
 methods: PUSHDOWN
-types: Float64 | String | Float32 | Int32 | Int64 | Float64
+types: Float64 | String | Float64 | Int32 | Int64 | Float64
 | 30.5 | [1.0,3.25,64.0,100.0] | 4.25 | 16 | -12 | 90.49999547 |
+
+SELECT approx_quantile(i::TINYINT, 0.5), approx_quantile(i::SMALLINT, 0.25), approx_quantile(f, [0.375])[1] FROM t;
+methods: PUSHDOWN
+types: Int64 | Int16 | Float32
+| 16 | 9 | 4.25 |
 
 SELECT host, approx_quantile(d, 0.5), approx_quantile(b, 0.5) FILTER (i > 6), approx_quantile(i, [0.5]) FROM t GROUP BY 1 ORDER BY 1;
 methods: PUSHDOWN
@@ -24,8 +29,9 @@ SELECT approx_quantile(9223372036854775807 - (i - i), 0.5) FROM t;
 methods: PUSHDOWN
 | 9223372036854775807 |
 
--- Its result has another type than its values.
 SELECT approx_quantile(u, 0.25) FROM t;
+methods: PUSHDOWN
+types: Int64
 | 3 |
 
 SELECT approx_quantile(d, 1.5) FROM t;

@@ -29,7 +29,7 @@ public record CountedQuantiles(
     /// Each takes a pass over the counts.
     private static final int FRACTIONS_MAX = 16;
 
-    /// Those for which `approx_quantile` has a result of the same type.
+    /// The results of `approx_quantile` that a cast of a double gives.
     private static final String CENTERED_TYPES = "DOUBLE|FLOAT|TINYINT|SMALLINT|INTEGER|BIGINT";
 
     /// @param decimal its digits if it is a DECIMAL; otherwise empty
@@ -44,7 +44,11 @@ public record CountedQuantiles(
         boolean isList = fraction.function().equals("list_value");
         boolean isDecimal = fractionType.name().startsWith("DECIMAL");
         var written = isList ? fraction.arguments() : List.of(fraction);
-        var centered = Optional.of(type).filter(_ -> function.equals("approx_quantile"));
+        var centered =
+                Optional.of(function)
+                        .filter("approx_quantile"::equals)
+                        .map(name -> Expr.call(name, Expr.column(List.of("a0")), fraction))
+                        .map(call -> binder.type(call, List.of(type)).innermost());
         var fractions = new ArrayList<Fraction>();
         for (var each : written) {
             binder.value((centered.isEmpty() ? each : each.cast("FLOAT")).cast("DOUBLE"))
@@ -56,7 +60,7 @@ public record CountedQuantiles(
         }
         boolean isPossible =
                 (type.isInteger() || type.name().matches("DOUBLE|FLOAT"))
-                        && (centered.isEmpty() || type.name().matches(CENTERED_TYPES))
+                        && centered.stream().allMatch(each -> each.name().matches(CENTERED_TYPES))
                         && !fractions.isEmpty()
                         && fractions.size() == written.size()
                         && fractions.size() <= FRACTIONS_MAX;
@@ -109,7 +113,7 @@ public record CountedQuantiles(
             // The greatest integers are too large as doubles.
             return (centered.get().name().equals("BIGINT")
                             ? "CASE WHEN %1$s >= 2 ^ 63 THEN 9223372036854775807 ELSE %1$s::%2$s"
-                                  + " END"
+                                    + " END"
                             : "CAST(%s AS %s)")
                     .formatted(
                             "__centered_%s(%s)".formatted(function, arguments),
