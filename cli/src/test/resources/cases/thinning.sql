@@ -46,10 +46,10 @@ PROMQL AT 100m irate(steady_total[1m]);
 -- A selector looks back within an interval, but not beyond the end of a series or a stale marker.
 PROMQL FROM 70m TO 130m STEP 15m {__name__=~"ended|paused"};
 | ended{} | 61 | 61 | _ | _ | _ |
-| paused{} | 70 | _ | 100 | 100 | 121 |
+| paused{} | 70 | _ | 100 | 101 | 121 |
 
 PROMQL FROM 70m TO 130m STEP 15m max_over_time(paused[2m]);
-| {} | 70 | _ | 100 | 100 | 121 |
+| {} | 70 | _ | 100 | 101 | 121 |
 
 PROMQL FROM 70m TO 130m STEP 15m increase(paused[2m]);
 | {} | 2 | _ | _ | 2 | 2 |
@@ -74,7 +74,7 @@ ADMIN flush_table('mixed');
 ADMIN compact_table('mixed');
 
 SELECT count(greptime_histogram), count(greptime_value) FROM mixed;
-| 10 | 5 |
+| 10 | 6 |
 
 PROMQL FROM 8m TO 48m STEP 10m histogram_sum(mixed);
 | {} | _ | 420 | _ | _ | _ |

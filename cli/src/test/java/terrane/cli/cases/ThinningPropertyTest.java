@@ -201,10 +201,7 @@ class ThinningPropertyTest {
                                     labels,
                                     part.keySet().stream().mapToLong(time -> time).toArray(),
                                     part.values().stream().mapToDouble(value -> value).toArray());
-                    requests.get(i).u8(1 << 3 | 2).bytes(RemoteWrite.encode(series));
-                    if (metric.equals("faults")) {
-                        requests.get(i).u8(1 << 3 | 2).bytes(RemoteWrite.encode(sizes(series)));
-                    }
+                    add(series, requests.get(i));
                 }
             }
         }
@@ -215,6 +212,13 @@ class ThinningPropertyTest {
                 assertThat(reply.statusCode()).as(reply.body()).isLessThan(300);
                 session.execute("ADMIN flush_table('%s')".formatted(TABLE));
             }
+        }
+    }
+
+    private static void add(RawSeries series, ByteWriter request) {
+        request.u8(1 << 3 | 2).bytes(RemoteWrite.encode(series));
+        if (series.labels().value(Labels.NAME).equals("faults")) {
+            request.u8(1 << 3 | 2).bytes(RemoteWrite.encode(sizes(series)));
         }
     }
 

@@ -12,7 +12,8 @@ import java.util.BitSet;
 /// - of each interval the first, the last, the least and the greatest;
 /// - each row that is added without a value, and the samples on both sides of it, of a stretch of
 ///   NaN, and of a stretch of histograms;
-/// - the second sample of a series that begins, from which a query learns how often it is scraped;
+/// - the second sample of a series that begins or resumes, from which a query learns how often it
+///   is scraped;
 /// - both samples of each fall, unless the series is a gauge. So a counter rises by the same
 ///   between any two samples that are left.
 ///
@@ -42,6 +43,7 @@ public final class SeriesThinner {
     /// Of the last sample.
     private long interval;
 
+    private long time;
     private Kind kind = Kind.NO_VALUE;
     private double value;
     private boolean isBeginning;
@@ -84,7 +86,12 @@ public final class SeriesThinner {
         if (isBeginning) {
             kept.set(count);
         }
-        isBeginning = count == 0 || nextInterval - 1 > interval;
+        // Within an interval, an earlier downsampling may have made the gap.
+        boolean hasPaused =
+                nextInterval - 1 > interval
+                        || (nextInterval != interval
+                                && millis - time > ThinnedTimes.SCRAPE_MILLIS_MAX);
+        isBeginning = kind == Kind.NO_VALUE ? nextKind != kind : hasPaused;
         if (count == 0 || nextInterval != interval || nextKind != kind || isBreak) {
             endStretch();
             kept.set(count);
@@ -105,6 +112,7 @@ public final class SeriesThinner {
         }
         hasNegative |= next < 0;
         interval = nextInterval;
+        time = millis;
         kind = nextKind;
         value = next;
         count++;

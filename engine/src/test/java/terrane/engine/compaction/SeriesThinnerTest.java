@@ -83,7 +83,16 @@ class SeriesThinnerTest {
     @Test
     void rowsWithoutValueAreKeptWithTheirNeighbours() {
         assertThat(kept("c", 1, 1, 1, 1, STALE, STALE, STALE, 1, 1, 1))
-                .containsExactly(0, 1, 3, 4, 5, 6, 7, 9);
+                .containsExactly(0, 1, 3, 4, 5, 6, 7, 8, 9);
+    }
+
+    @Test
+    void seriesThatResumesInTheNextIntervalKeepsItsSecondSample() {
+        var thinner = new SeriesThinner(3_600_000);
+        for (int minute : List.of(1, 2, 3, 4, 70, 71, 72, 73)) {
+            thinner.add(minute * 60_000L, minute);
+        }
+        assertThat(thinner.end("c").stream()).containsExactly(0, 1, 3, 4, 5, 7);
     }
 
     @Test

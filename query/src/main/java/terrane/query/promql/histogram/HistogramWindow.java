@@ -136,13 +136,13 @@ public final class HistogramWindow {
 
     /// As [#value], for a window that may lack histograms, or have none left.
     private double thinnedValue(ThinnedEdges edges, int from, int to, int step, Floats floats) {
-        double ofFloats = floats.results()[step];
         return switch (edges.reading(step, from, to)) {
             case Fixed.ZERO -> 0;
             case Samples wider -> value(wider.from(), wider.to(), step, floats);
             case Change window when floats.count(step) == 0 ->
                     put(step, change.overThinned(edges, window));
-            default -> from < to ? value(from, to, step, floats) : ofFloats;
+            case Change _, Fixed _ ->
+                    from < to ? value(from, to, step, floats) : floats.results()[step];
         };
     }
 
