@@ -24,7 +24,7 @@ class SpanGroupsTest {
         int forgotten = 0;
         for (int series = 0; series < 2_000; series++) {
             int line = random.nextInt(lineCount);
-            long time = random.nextInt(2_000) - 1_000;
+            long time = random.nextInt(2_000) - 1_000L;
             for (int row = 0; row < 50; row++) {
                 time += random.nextInt(4) * (1 + length / 3);
                 assertThat(table.moveTo(time)).isEqualTo(spans.last(time));
