@@ -66,8 +66,9 @@ import java.util.function.Function;
 
 /// Plans a SELECT: finds out which columns and rows of which tables it needs.
 public final class SelectPlanner {
-    /// Planning takes about a millisecond; under load it waits for a thread.
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    /// Planning takes about a millisecond, but seconds for a megabyte of text; under load it waits
+    /// for a thread. A client's shorter timeout interrupts it.
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private final DuckDatabase database;
     private final SystemCatalog catalog = new SystemCatalog();
