@@ -99,6 +99,11 @@ public enum DuckErrors {
         return new TerraneException.Rejected(code(message), text(message), cause);
     }
 
+    public static boolean isOutOfMemory(@Nullable Throwable failure) {
+        return failure instanceof SQLException
+                && code(String.valueOf(failure.getMessage())) == ErrorCode.TOO_LARGE;
+    }
+
     private static ErrorCode code(String message) {
         if (message.contains("not found in FROM clause")
                 || message.contains("does not have a column named")) {

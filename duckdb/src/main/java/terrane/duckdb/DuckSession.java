@@ -145,6 +145,11 @@ public final class DuckSession implements AutoCloseable {
         return resource;
     }
 
+    /// What the statements of all sessions share after [#useAllThreads].
+    public long memoryBytes() {
+        return instances.limits().memoryBytes();
+    }
+
     /// How many threads a statement has after [#useAllThreads].
     public int threadCount() {
         return instances.limits().threads();

@@ -38,6 +38,7 @@ import terrane.engine.region.SourceFile;
 import terrane.engine.scan.ScanStep;
 import terrane.engine.storage.FileCache;
 import terrane.engine.wal.Wal;
+import terrane.query.execute.GroupPasses;
 import terrane.query.promql.Fragment;
 import terrane.query.promql.FragmentCodec;
 import terrane.query.promql.FragmentRun;
@@ -88,6 +89,7 @@ public final class RegionRequestHandler implements RequestHandler {
 
     private final Semaphore reads = new Semaphore(READS_MAX);
     private final ReadGate readGate = new ReadGate("datanode", READ_RETRY_DELAY);
+    private final GroupPasses passes = new GroupPasses();
     private final Node node;
     private final RegionMap regionMap;
     private final WriteBufferManager writeBuffers;
@@ -500,6 +502,7 @@ public final class RegionRequestHandler implements RequestHandler {
         check(query);
         try (var open = new ReadFiles(fetcher, parts)) {
             var relations = new ArrayList<RegionEngine.Relation>();
+            var rows = new LongAdder();
             for (var relation : query.relations()) {
                 var regions = new ArrayList<RegionEngine.RegionSources>();
                 var specs = new ArrayList<ScanRequest>();
@@ -518,6 +521,7 @@ public final class RegionRequestHandler implements RequestHandler {
                                     ReadFiles.ofDuckDb(spec, view.schema()),
                                     open);
                     replica.traffic().countScanned(rowCount(files, view));
+                    rows.add(rowCount(files, view));
                     if (parts instanceof AnalyzedReplies analyzed) {
                         analyzed.addFiles(led.region(), view, files);
                     }
@@ -527,7 +531,12 @@ public final class RegionRequestHandler implements RequestHandler {
 
                 relations.add(new RegionEngine.Relation(relation.name(), specs, regions));
             }
-            try (var result = engine.query(query.sql(), relations, query.isReadOnce())) {
+            try (var result =
+                    engine.query(
+                            query.sql(),
+                            relations,
+                            query.isReadOnce(),
+                            (session, sql) -> passes.prepare(session, sql, rows.sum()))) {
                 var _ = send(result, parts);
             }
         }

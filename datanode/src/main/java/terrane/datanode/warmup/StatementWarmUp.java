@@ -5,8 +5,8 @@ import terrane.duckdb.DuckDatabase;
 import terrane.engine.region.RegionEngine;
 import terrane.engine.region.RegionEngine.RegionSources;
 import terrane.query.execute.Chunk;
-import terrane.query.execute.CutExecutor;
 import terrane.query.execute.PieceSource;
+import terrane.query.execute.SelectExecutor;
 import terrane.query.plan.AggregateQuery;
 import terrane.query.plan.CutSelect;
 import terrane.query.plan.RowQuery;
@@ -89,7 +89,7 @@ final class StatementWarmUp {
 
     void run(DuckDatabase database, JvmWarmUp.Pause pause) throws InterruptedException {
         var planner = new SelectPlanner(database);
-        var executor = new CutExecutor(database);
+        var executor = new SelectExecutor(database).cuts();
         var cuts = new ArrayList<CutSelect>();
         for (int round = 0; round < ROUNDS; round++) {
             for (int i = 0; i < ROW_QUERIES; i++) {

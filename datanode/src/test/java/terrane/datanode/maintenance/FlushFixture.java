@@ -301,8 +301,9 @@ public final class FlushFixture implements AutoCloseable {
         }
 
         @Override
-        public Rows query(String sql, List<Relation> relations, boolean isReadOnce) {
-            return engine.query(sql, relations, isReadOnce);
+        public Rows query(
+                String sql, List<Relation> relations, boolean isReadOnce, Preparation preparation) {
+            return engine.query(sql, relations, isReadOnce, preparation);
         }
 
         @Override

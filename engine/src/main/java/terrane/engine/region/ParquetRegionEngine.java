@@ -93,8 +93,9 @@ public final class ParquetRegionEngine implements RegionEngine {
     }
 
     @Override
-    public Rows query(String sql, List<Relation> relations, boolean isReadOnce) {
-        return scans.query(sql, relations, isReadOnce);
+    public Rows query(
+            String sql, List<Relation> relations, boolean isReadOnce, Preparation preparation) {
+        return scans.query(sql, relations, isReadOnce, preparation);
     }
 
     @Override

@@ -11,6 +11,7 @@ import terrane.core.scan.ScanRequest;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
 import terrane.core.table.TableSchema;
+import terrane.duckdb.DuckSession;
 import terrane.engine.compaction.RowSieve;
 import terrane.engine.memtable.MemtableSnapshot;
 import terrane.engine.scan.ScanPart;
@@ -94,7 +95,19 @@ public interface RegionEngine extends AutoCloseable {
     /// @param isReadOnce whether it reads each relation at most once
     /// @throws terrane.core.TerraneException as [#scan]; [Rows#next] throws `Rejected` if DuckDB
     ///   refuses the statement
-    Rows query(String sql, List<Relation> relations, boolean isReadOnce);
+    Rows query(String sql, List<Relation> relations, boolean isReadOnce, Preparation preparation);
+
+    default Rows query(String sql, List<Relation> relations, boolean isReadOnce) {
+        return query(sql, relations, isReadOnce, Preparation.NONE);
+    }
+
+    /// Computes parts of a statement beforehand, once its relations exist.
+    interface Preparation {
+        Preparation NONE = (_, sql) -> sql;
+
+        /// @return what to run instead
+        String apply(DuckSession session, String sql) throws InterruptedException;
+    }
 
     /// Prepares a scan without DuckDB; nothing is read before the first [Rows#next].
     ///

@@ -45,11 +45,16 @@ public final class RegionScanner {
         var query =
                 new DuckQuery(plan.sql(), plan.stream().stream().toList(), List.of(), true, caches);
         var format = ScanParts.format(RowScanner.columns(spec, schema));
-        return new ScanResult(duck.session(), allocator, query, format);
+        return new ScanResult(
+                duck.session(), allocator, query, RegionEngine.Preparation.NONE, format);
     }
 
     /// As [RegionEngine#query].
-    public ScanResult query(String sql, List<RegionEngine.Relation> relations, boolean isReadOnce) {
+    public ScanResult query(
+            String sql,
+            List<RegionEngine.Relation> relations,
+            boolean isReadOnce,
+            RegionEngine.Preparation preparation) {
         var streams = new ArrayList<SeriesStream.Source>();
         var views = new ArrayList<String>();
         for (var relation : relations) {
@@ -77,6 +82,7 @@ public final class RegionScanner {
                 duck.session(),
                 allocator,
                 new DuckQuery(sql, streams, views, isReadOnce, caches),
+                preparation,
                 ScanParts.formatOfStatement());
     }
 }

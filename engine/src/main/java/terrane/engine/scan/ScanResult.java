@@ -28,9 +28,14 @@ public final class ScanResult implements RegionEngine.Rows {
     private final DuckSession session;
     private final BufferAllocator allocator;
     private final DuckQuery query;
+    private final RegionEngine.Preparation preparation;
     private final Format format;
     private final ReentrantLock lock = new ReentrantLock();
     private final Deque<ScanPart> ready = new ArrayDeque<>();
+
+    /// Null until the relations exist.
+    private @Nullable String sql;
+
     private @Nullable Statement statement;
 
     /// Kept until the end, because its finalizer would close the rows that `reader` has not read
@@ -53,7 +58,13 @@ public final class ScanResult implements RegionEngine.Rows {
         List<ScanPart> cut(VectorSchemaRoot rows) throws IOException;
     }
 
-    ScanResult(DuckSession session, BufferAllocator allocator, DuckQuery query, Format format) {
+    ScanResult(
+            DuckSession session,
+            BufferAllocator allocator,
+            DuckQuery query,
+            RegionEngine.Preparation preparation,
+            Format format) {
+        this.preparation = preparation;
         this.session = session;
         this.allocator = allocator;
         this.query = query;
@@ -72,6 +83,9 @@ public final class ScanResult implements RegionEngine.Rows {
         lock.lock();
         try {
             while (ready.isEmpty() && !ended && !closed) {
+                if (sql == null) {
+                    sql = preparation.apply(session, session.run(this::makeRelations));
+                }
                 ended = !session.run(this::readOn);
             }
             query.checkStreams();
@@ -82,6 +96,11 @@ public final class ScanResult implements RegionEngine.Rows {
         } finally {
             lock.unlock();
         }
+    }
+
+    private String makeRelations() throws SQLException {
+        query.prepare(allocator, session.connection());
+        return query.sql();
     }
 
     /// @return whether there may be more
@@ -102,10 +121,9 @@ public final class ScanResult implements RegionEngine.Rows {
     }
 
     private ArrowReader open(DuckDBConnection connection) throws SQLException {
-        query.prepare(allocator, connection);
         var opened = connection.createStatement();
         statement = opened;
-        var rows = opened.executeQuery(query.sql()).unwrap(DuckDBResultSet.class);
+        var rows = opened.executeQuery(sql).unwrap(DuckDBResultSet.class);
         result = rows;
         return (ArrowReader) rows.arrowExportStream(allocator, format.batchRows());
     }

@@ -18,8 +18,10 @@ import java.util.Set;
 /// Runs a [CutSelect]: has its pieces computed, and runs the rest in DuckDB.
 public final class CutExecutor {
     private final DuckDatabase database;
+    private final GroupPasses passes;
 
-    public CutExecutor(DuckDatabase database) {
+    CutExecutor(DuckDatabase database, GroupPasses passes) {
+        this.passes = passes;
         this.database = database;
     }
 
@@ -29,7 +31,7 @@ public final class CutExecutor {
     public void execute(CutSelect select, PieceSource source, Duration atMost, RowSink sink)
             throws InterruptedException {
         try (var session = database.serialSession(database.clock().nanosAfter(atMost))) {
-            var relations = new FetchedRelations(session);
+            var relations = new FetchedRelations(session, passes);
             var rounds = new RankRounds(source, session);
             while (!tryRound(select, session, rounds, relations, sink)) {
                 rounds.next();
@@ -52,10 +54,12 @@ public final class CutExecutor {
             if (!source.isExact()) {
                 return false;
             }
-            String rest = relations.prepare(select.sql());
             // DuckDB computes the whole result before the sink gets a row.
-            return session.withEnoughMemory(
-                    _ -> Results.readIf(source::isExact, session, rest, sink));
+            return relations.run(
+                    select.sql(),
+                    rest ->
+                            session.withEnoughMemory(
+                                    _ -> Results.readIf(source::isExact, session, rest, sink)));
         } catch (TerraneException.Rejected e) {
             if (source.isExact()) {
                 throw e;
@@ -139,15 +143,17 @@ public final class CutExecutor {
     private static void store(
             CutSelect.Shared shared, DuckSession session, FetchedRelations relations)
             throws InterruptedException {
-        String query = relations.prepare(shared.query().sql());
         var _ = session.useAllThreads();
         var _ =
-                session.run(() -> {
-                    session.execute(
-                            "CREATE OR REPLACE TEMP TABLE %s AS %s"
-                                    .formatted(shared.relation(), query));
-                    return true;
-                });
+                relations.run(
+                        shared.query().sql(),
+                        query ->
+                                session.run(() -> {
+                                    session.execute(
+                                            "CREATE OR REPLACE TEMP TABLE %s AS %s"
+                                                    .formatted(shared.relation(), query));
+                                    return true;
+                                }));
     }
 
     /// If first rows are too many to hold, all rows do as well, and those are sent as they are

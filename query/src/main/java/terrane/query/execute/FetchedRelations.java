@@ -1,6 +1,10 @@
 package terrane.query.execute;
 
+import terrane.core.ErrorCode;
+import terrane.core.TerraneException;
+import terrane.duckdb.DuckErrors;
 import terrane.duckdb.DuckSession;
+import terrane.query.sql.pass.HeldValues;
 import terrane.query.sql.tree.SqlAst;
 import terrane.query.sql.tree.TableReads;
 
@@ -19,7 +23,11 @@ final class FetchedRelations {
     private static final Pattern MENTION =
             Pattern.compile("(?:\"temp\"|\\btemp)\\.main\\.(\\w++)|'[^']*+'|\"[^\"]*+\"");
 
+    /// For [GroupPasses], a longer row counts as several.
+    private static final int ROW_BYTES = 32;
+
     private final DuckSession session;
+    private final GroupPasses passes;
     private final Map<String, String> lent = new HashMap<>();
 
     /// Those that no statement has needed as a table yet.
@@ -28,7 +36,11 @@ final class FetchedRelations {
     /// By relation, what DuckDB has under its name: `TABLE` or `VIEW`.
     private final Map<String, String> created = new HashMap<>();
 
-    FetchedRelations(DuckSession session) {
+    /// By relation, but for those that are lent.
+    private final Map<String, Long> rowCounts = new HashMap<>();
+
+    FetchedRelations(DuckSession session, GroupPasses passes) {
+        this.passes = passes;
         this.session = session;
     }
 
@@ -42,6 +54,7 @@ final class FetchedRelations {
     void add(FetchedRows rows) throws InterruptedException {
         var _ = session.useAllThreads();
         lent.remove(rows.relation());
+        rowCounts.put(rows.relation(), Math.max(rows.rowCount(), rows.sizeBytes() / ROW_BYTES));
         if (rows.isLarge()) {
             large.put(rows.relation(), rows);
         } else {
@@ -60,6 +73,47 @@ final class FetchedRelations {
         String before = created.put(relation, kind);
         if (before != null) {
             session.execute("DROP %s IF EXISTS temp.main.%s".formatted(before, relation));
+        }
+    }
+
+    interface Reader<T> {
+        /// Has passed nothing on if DuckDB fails.
+        T read(String sql) throws InterruptedException;
+    }
+
+    /// Runs a query over the relations, in [GroupPasses] if their rows are many or memory runs out.
+    ///
+    /// @param sql as DuckDB has printed it
+    <T> T run(String sql, Reader<T> reader) throws InterruptedException {
+        String ready = prepare(sql);
+        if (rowCounts.isEmpty() || HeldValues.guessRowBytes(sql) == 0) {
+            return reader.read(ready);
+        }
+        String first;
+        try {
+            first =
+                    passes.prepare(
+                            session,
+                            ready,
+                            rowCounts.values().stream().mapToLong(Long::longValue).sum());
+        } catch (TerraneException.Rejected e) {
+            if (e.code() != ErrorCode.QUERY_FAILED) {
+                throw e;
+            }
+            // The whole statement may leave out the row on which a part of it has failed.
+            return reader.read(prepare(sql));
+        }
+        try {
+            return reader.read(first);
+        } catch (TerraneException.Rejected e) {
+            if (!DuckErrors.isOutOfMemory(e.getCause()) || !first.equals(ready)) {
+                throw e;
+            }
+            String second = passes.prepare(session, prepare(sql), Long.MAX_VALUE);
+            if (second.equals(ready)) {
+                throw e;
+            }
+            return reader.read(second);
         }
     }
 

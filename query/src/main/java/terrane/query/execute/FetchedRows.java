@@ -71,6 +71,10 @@ final class FetchedRows {
         return true;
     }
 
+    long rowCount() {
+        return rowCount;
+    }
+
     long sizeBytes() {
         return sizeBytes;
     }

@@ -67,8 +67,8 @@ public final class QueryDescriber {
                 }
                 return columns;
             });
-        } catch (TerraneException.Rejected e) {
-            return List.of();
+        } catch (TerraneException.Rejected | TerraneException.Corrupt e) {
+            return List.of(); // as a frontend and a datanode report a mistake
         } catch (InterruptedException e) {
             throw new Binder.Interrupted(e);
         }

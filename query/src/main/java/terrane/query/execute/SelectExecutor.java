@@ -36,6 +36,7 @@ public final class SelectExecutor {
     public static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final DuckDatabase database;
+    private final GroupPasses passes = new GroupPasses();
 
     public SelectExecutor(DuckDatabase database) {
         this.database = database;
@@ -59,8 +60,9 @@ public final class SelectExecutor {
             throws InterruptedException {
         long deadline = database.clock().nanosAfter(atMost);
         try (var session = database.session(deadline)) {
-            load(session, plan, tables, source, virtual);
-            Results.read(session, plan.sql(), sink);
+            var _ =
+                    load(session, plan, tables, source, virtual)
+                            .run(plan.sql(), sql -> Results.readIf(() -> true, session, sql, sink));
         }
     }
 
@@ -118,8 +120,8 @@ public final class SelectExecutor {
         return new SelectedKeys(database, table, deadlineNanos);
     }
 
-    /// Makes the relations for one run of the plan's query.
-    private static void load(
+    /// Fetches the relations of the plan's query.
+    private FetchedRelations load(
             DuckSession session,
             SelectPlan plan,
             TableLookup tables,
@@ -136,7 +138,7 @@ public final class SelectExecutor {
             var rows = InformationSchemaRows.rows(scan.table(), scan.choice(), tables, virtual);
             VirtualLoad.fill(session, scan, rows);
         }
-        var relations = new FetchedRelations(session);
+        var relations = new FetchedRelations(session, passes);
         for (var scan : plan.scans()) {
             load(session, scan, source, relations);
         }
@@ -145,7 +147,7 @@ public final class SelectExecutor {
                 add(session, scan.relation(), chunks);
             }
         }
-        var _ = relations.prepare(plan.sql());
+        return relations;
     }
 
     /// Passes a part of a result on that a datanode has computed.
@@ -161,7 +163,7 @@ public final class SelectExecutor {
     }
 
     public CutExecutor cuts() {
-        return new CutExecutor(database);
+        return new CutExecutor(database, passes);
     }
 
     /// Where the rows of queries are kept.

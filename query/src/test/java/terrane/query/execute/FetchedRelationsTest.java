@@ -124,7 +124,7 @@ class FetchedRelationsTest {
     private final class Query implements AutoCloseable {
         private final DuckSession session =
                 database.serialSession(database.clock().nanosAfter(Duration.ofSeconds(60)));
-        private final FetchedRelations relations = new FetchedRelations(session);
+        private final FetchedRelations relations = new FetchedRelations(session, new GroupPasses());
 
         Query(int count) throws IOException, InterruptedException {
             relations.add(rows(count));

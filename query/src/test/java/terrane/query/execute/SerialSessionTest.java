@@ -82,7 +82,8 @@ class SerialSessionTest {
                             public void close() {}
                         };
 
-        new CutExecutor(database)
+        new SelectExecutor(database)
+                .cuts()
                 .execute(
                         new CutSelect(LARGE, List.of(), List.of(), Optional.empty()),
                         none,

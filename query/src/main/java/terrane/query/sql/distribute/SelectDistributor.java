@@ -3,6 +3,7 @@ package terrane.query.sql.distribute;
 import static terrane.query.plan.OtherQueryException.unless;
 
 import terrane.core.Quoting;
+import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.core.table.Table;
 import terrane.query.sql.analyze.PredicatePushdown;
@@ -56,7 +57,9 @@ public final class SelectDistributor {
         this.table = table;
         this.resultColumns = resultColumns;
         this.functions = functions;
-        this.names = new SelectNames(select, table);
+        this.names =
+                new SelectNames(
+                        select, table.schema().columns().stream().map(Column::name).toList());
     }
 
     /// @param sql of the tree
@@ -79,9 +82,9 @@ public final class SelectDistributor {
             return whole(sql, printer);
         }
         unless(isAggregated, "a window or DISTINCT ON needs rows of several datanodes");
-        var aggregation = new PartialAggregation(select, names, functions, groups);
+        var aggregation = new PartialAggregation(select, names, functions, groups, resultColumns);
         var onDatanodes = aggregation.onDatanodes();
-        var onFrontend = aggregation.onFrontend(resultColumns);
+        var onFrontend = aggregation.onFrontend();
         return new DistributedSelect(
                 printer.print(with(onDatanodes)), Optional.of(printer.print(with(onFrontend))));
     }

@@ -110,6 +110,13 @@ public record RelationNode(ObjectNode node) {
         node.putObject("qualified_name").putArray("path").add("temp").add("main").add(table);
     }
 
+    /// One of `temp.main`.
+    public static RelationNode temporary(String table) {
+        var relation = of(SqlNodes.noRelation().put("type", "BASE_TABLE"));
+        relation.readTemporary(table);
+        return relation;
+    }
+
     public QueryNode query() {
         return QueryNode.of(node.path("subquery").path("node"));
     }

@@ -1,7 +1,5 @@
 package terrane.query.sql.tree;
 
-import terrane.core.table.Column;
-import terrane.core.table.Table;
 import terrane.query.plan.OtherQueryException;
 import terrane.query.sql.analyze.TableReference;
 import terrane.query.sql.narrow.ConstantEvaluator;
@@ -11,25 +9,24 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Says what the names in a SELECT over one table mean, and which of its expressions are equal.
+/// Says what the names in a SELECT mean, and which of its expressions are equal.
 public final class SelectNames {
     private final String table;
     private final Set<String> columns;
     private final List<JsonNode> items;
 
     /// @param select a SELECT_NODE without positions in the text
-    public SelectNames(ObjectNode select, Table table) {
+    /// @param columns the names of those of its FROM clause
+    public SelectNames(ObjectNode select, Collection<String> columns) {
         this.table = TableReference.lower(select.path("from_table").path("alias").asString(""));
         this.columns =
-                table.schema().columns().stream()
-                        .map(Column::name)
-                        .map(TableReference::lower)
-                        .collect(Collectors.toUnmodifiableSet());
+                columns.stream().map(TableReference::lower).collect(Collectors.toUnmodifiableSet());
         this.items = select.path("select_list").valueStream().toList();
     }
 
@@ -104,7 +101,12 @@ public final class SelectNames {
     /// The expressions by which the SELECT groups its rows.
     public List<JsonNode> groups(ObjectNode select, FunctionKinds functions) {
         if (select.path("aggregate_handling").asString("").equals("FORCE_AGGREGATES")) {
-            return items.stream().filter(item -> !hasAggregate(item, functions)).toList();
+            // A constant is no key: beside it, aggregates of no rows still give one row.
+            return items.stream()
+                    .filter(item ->
+                            !hasAggregate(item, functions)
+                                    && item.findValue("column_names") != null)
+                    .toList();
         }
         var groups = new ArrayList<JsonNode>();
         for (var expression : select.path("group_expressions")) {

@@ -341,7 +341,8 @@ public final class PlainEngine implements RegionEngine {
     }
 
     @Override
-    public Rows query(String sql, List<Relation> relations, boolean isReadOnce) {
+    public Rows query(
+            String sql, List<Relation> relations, boolean isReadOnce, Preparation preparation) {
         throw new IllegalStateException("the simulation scans regions and runs no SQL");
     }
 

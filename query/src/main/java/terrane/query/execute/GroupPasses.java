@@ -1,0 +1,89 @@
+package terrane.query.execute;
+
+import org.jspecify.annotations.Nullable;
+
+import terrane.core.TerraneException;
+/// Computes the groups of a statement beforehand, some at a time, if their aggregates may hold more
+/// values than DuckDB has memory for (decision 0133). For frontends and datanodes; thread-safe.
+import terrane.duckdb.DuckSession;
+import terrane.query.result.QueryResult.ResultColumn;
+import terrane.query.sql.analyze.Binder;
+import terrane.query.sql.distribute.CommonTableInlining;
+import terrane.query.sql.pass.HeldValues;
+import terrane.query.sql.pass.PassPlan;
+import terrane.query.sql.tree.FunctionKinds;
+import terrane.query.sql.tree.KnownTrees;
+import terrane.query.sql.tree.QueryNode;
+import terrane.query.sql.tree.SqlAst;
+import terrane.query.sql.tree.SqlNodes;
+
+import java.util.List;
+import java.util.function.Function;
+
+public final class GroupPasses {
+    private final KnownTrees trees = new KnownTrees();
+    private volatile @Nullable FunctionKinds functions;
+
+    /// @param sql as DuckDB has printed it. Its relations exist, and this reads each no more often
+    ///   than it would
+    /// @param rowCount of these relations, at most
+    /// @return what to run instead
+    /// @throws TerraneException.Rejected with code TOO_LARGE if even a few groups do not fit
+    public String prepare(DuckSession session, String sql, long rowCount)
+            throws InterruptedException {
+        long rowBytes = HeldValues.guessRowBytes(sql);
+        if (rowBytes == 0 || rowCount < session.memoryBytes() / rowBytes) {
+            return sql;
+        }
+        try {
+            return rewrite(session, sql);
+        } catch (Binder.Interrupted e) {
+            throw e.original();
+        }
+    }
+
+    private String rewrite(DuckSession session, String sql) throws InterruptedException {
+        var kinds = functions(session);
+        var describer = new QueryDescriber(session, trees, List.of());
+        Function<QueryNode, List<ResultColumn>> columns = query -> describer.columns(query.copy());
+        var root = QueryNode.of(SqlAst.query(session, sql));
+        SqlNodes.removePositions(root.node());
+        var expected = columns.apply(root);
+        if (expected.isEmpty()) {
+            return sql;
+        }
+        CommonTableInlining.apply(root, kinds, columns);
+        int done = 0;
+        var innerFirst = QueryNode.within(root.node()).reversed();
+        for (int i = 0; i < innerFirst.size(); i++) {
+            var select = innerFirst.get(i);
+            String name = "__terrane_groups_" + i;
+            var plan = PassPlan.of(select, name, kinds, columns).orElse(null);
+            if (plan == null) {
+                continue;
+            }
+            var table = new GroupTable(session, name, plan, describer);
+            if (!table.create() || columns.apply(plan.check()).isEmpty()) {
+                continue;
+            }
+            var written = select.copy();
+            select.become(plan.rest());
+            if (columns.apply(root).equals(expected)) {
+                table.fill();
+                done++;
+            } else {
+                select.become(written);
+            }
+        }
+        return done == 0 ? sql : describer.print(root);
+    }
+
+    private FunctionKinds functions(DuckSession session) throws InterruptedException {
+        var known = functions;
+        if (known == null) {
+            known = session.run(() -> FunctionKinds.read(session));
+            functions = known;
+        }
+        return known;
+    }
+}

@@ -1,0 +1,67 @@
+package terrane.query.sql.pass;
+
+import terrane.query.sql.tree.Expr;
+/// About what the states of some aggregates take that DuckDB cannot move to the disk, because they
+/// keep their values.
+///
+/// @param rowBytes without texts
+
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+
+public record HeldValues(long rowBytes, long groupBytes) {
+    public static final HeldValues NONE = new HeldValues(0, 0);
+
+    private static final String NAMES =
+            "median|mad|quantile(_cont|_disc)?|list|array_agg|string_agg|group_concat|listagg";
+
+    /// Their states have a fixed size, but a large one.
+    private static final String LARGE = "approx_quantile|reservoir_quantile|approx_top_k";
+
+    private static final Pattern CALL =
+            Pattern.compile("(?i)\\b(?:(%s)|%s)\"?\\((DISTINCT )?".formatted(LARGE, NAMES));
+
+    private static final HeldValues OF_LARGE = new HeldValues(0, 20_000);
+
+    /// Before they are counted, groups are taken to have so many rows.
+    private static final int GROUP_ROWS = 16;
+
+    private static final int VALUE_BYTES = 24;
+    private static final int LIST_BYTES = 512;
+
+    static HeldValues of(Expr call) {
+        if (call.function().matches(LARGE)) {
+            return OF_LARGE;
+        }
+        long lists =
+                call.function().matches(NAMES)
+                        ? 1 + call.node().path("order_bys").path("orders").size()
+                        : 0;
+        return new HeldValues(lists * VALUE_BYTES, lists * LIST_BYTES);
+    }
+
+    /// A guess from the text of a statement, which spares most statements their parsing.
+    ///
+    /// @param sql as DuckDB has printed it
+    /// @return 0 if it surely has no such groups
+    public static long guessRowBytes(String sql) {
+        return !sql.contains("GROUP BY")
+                ? 0
+                : CALL.matcher(sql).results().mapToLong(HeldValues::guessRowBytes).sum();
+    }
+
+    private static long guessRowBytes(MatchResult call) {
+        var held = call.group(1) == null ? new HeldValues(VALUE_BYTES, LIST_BYTES) : OF_LARGE;
+        // Distinct values are mostly few.
+        return call.group(2) == null ? held.rowBytes + held.groupBytes / GROUP_ROWS : 1;
+    }
+
+    HeldValues plus(HeldValues other) {
+        return new HeldValues(rowBytes + other.rowBytes, groupBytes + other.groupBytes);
+    }
+
+    /// A text is held in a buffer that doubles, and once more in the result.
+    public long bytes(long rowCount, long groupCount, long textBytes) {
+        return rowCount * rowBytes + groupCount * groupBytes + 3 * textBytes;
+    }
+}
