@@ -6,7 +6,7 @@ import terrane.core.TerraneException;
 import terrane.core.rows.ColumnValues;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
-import terrane.engine.merge.TimeSort;
+import terrane.engine.merge.TimeRadixSort;
 import terrane.engine.text.WordSearch;
 
 import java.io.IOException;
@@ -223,9 +223,8 @@ public final class RowsByTime {
     /// @return the times of rows that could still come before the last of them
     private TimeRange keepFirst(RowCollector rows, TimeRange wanted) {
         int count = rows.count();
-        int[] order = IntStream.range(0, count).toArray();
         long[] times = times(rows);
-        new TimeSort(order, times).sort(0, count);
+        int[] order = TimeRadixSort.order(times, count);
         int kept = (int) Math.min(left, count);
         int[] first =
                 IntStream.range(0, kept)

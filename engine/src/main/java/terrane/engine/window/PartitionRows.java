@@ -12,6 +12,7 @@ import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.engine.compute.RunExpr;
 import terrane.engine.memtable.SeriesTable;
+import terrane.engine.merge.TimeRadixSort;
 import terrane.engine.series.SeriesRequest;
 import terrane.engine.series.SeriesRun;
 
@@ -67,56 +68,36 @@ final class PartitionRows {
             runs.add(new Run(members.getFirst(), null));
             return;
         }
-        members.forEach(member -> places.add(new int[member.rows().length]));
-        this.rows = new int[places.stream().mapToInt(each -> each.length).sum()];
+        this.rows = new int[members.stream().mapToInt(each -> each.rows().length).sum()];
         merge(members, ((ColumnValues.Longs) collected.get(SeriesRequest.TIME)).values());
         for (int i = 0; i < members.size(); i++) {
             runs.add(new Run(members.get(i), places.get(i)));
         }
     }
 
-    /// Takes the rows from a heap of the series, whose root has the earliest next row.
+    /// Rows with one time stand in the order of their series, and so keep it when more rows come.
     private void merge(List<Member> members, long[] times) {
-        int[] taken = new int[members.size()];
-        long[] next = new long[members.size()];
-        Arrays.setAll(next, member -> times[members.get(member).rows()[0]]);
-        int[] heap = new int[members.size()];
-        Arrays.setAll(heap, member -> member);
-        int size = heap.length;
-        for (int place = size / 2; place >= 0; place--) {
-            sink(heap, size, place, next);
-        }
-        for (int row = 0; row < rows.length; row++) {
-            int member = heap[0];
-            int[] own = members.get(member).rows();
-            rows[row] = own[taken[member]];
-            places.get(member)[taken[member]++] = row;
-            if (taken[member] < own.length) {
-                next[member] = times[own[taken[member]]];
-            } else {
-                heap[0] = heap[--size];
+        long[] all = new long[rows.length];
+        int count = 0;
+        for (var member : members) {
+            for (int row : member.rows()) {
+                all[count++] = times[row];
             }
-            sink(heap, size, 0, next);
         }
-    }
-
-    private static void sink(int[] heap, int size, int start, long[] keys) {
-        int member = heap[start];
-        int place = start;
-        for (int child = 2 * place + 1; child < size; child = 2 * place + 1) {
-            child += child + 1 < size && isBefore(heap[child + 1], heap[child], keys) ? 1 : 0;
-            if (isBefore(member, heap[child], keys)) {
-                break;
+        int[] order = TimeRadixSort.order(all, count);
+        int[] placeOf = new int[rows.length];
+        for (int place = 0; place < order.length; place++) {
+            placeOf[order[place]] = place;
+        }
+        int first = 0;
+        for (var member : members) {
+            int[] own = Arrays.copyOfRange(placeOf, first, first + member.rows().length);
+            for (int i = 0; i < own.length; i++) {
+                rows[own[i]] = member.rows()[i];
             }
-            heap[place] = heap[child];
-            place = child;
+            places.add(own);
+            first += own.length;
         }
-        heap[place] = member;
-    }
-
-    /// Rows with one time keep their order when more rows come.
-    private static boolean isBefore(int member, int other, long[] times) {
-        return times[member] < times[other] || (times[member] == times[other] && member < other);
     }
 
     int count() {
