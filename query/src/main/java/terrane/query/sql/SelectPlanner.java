@@ -25,6 +25,7 @@ import terrane.query.sql.analyze.QueryAnalyzer;
 import terrane.query.sql.analyze.TableReference;
 import terrane.query.sql.cut.SelectCutter;
 import terrane.query.sql.cut.relation.ScanAbility;
+import terrane.query.sql.cut.time.BucketFinder;
 import terrane.query.sql.dialect.QuerySyntax;
 import terrane.query.sql.dialect.SessionVariables;
 import terrane.query.sql.distribute.DistributedSelect;
@@ -228,7 +229,7 @@ public final class SelectPlanner {
         var cut = select.cuts.get(ability);
         if (cut == null) {
             try {
-                cut = cutAnew(select, ability);
+                cut = ability == ScanAbility.TEXTS ? firstCut(select) : cutAnew(select, ability);
             } catch (TerraneException.Rejected e) {
                 return new ParsedQuery<>(
                         Optional.empty(), e.text()); // the next attempt may succeed
@@ -236,6 +237,17 @@ public final class SelectPlanner {
             select.cuts.put(ability, cut);
         }
         return cut;
+    }
+
+    /// First rows have no partitions by Grafana's buckets, so no piece would ask for a second cut.
+    private ParsedQuery<CutSelect> firstCut(AnalyzedSelect select) throws InterruptedException {
+        if (BucketFinder.mayPartitionByEpoch(select.root())) {
+            var buckets = cutAnew(select, ScanAbility.BUCKETS);
+            if (buckets.query().filter(CutSelect::hasBuckets).isPresent()) {
+                return buckets;
+            }
+        }
+        return cutAnew(select, ScanAbility.TEXTS);
     }
 
     private ParsedQuery<CutSelect> cutAnew(AnalyzedSelect select, ScanAbility ability)

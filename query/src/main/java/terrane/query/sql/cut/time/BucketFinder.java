@@ -6,7 +6,9 @@ import terrane.query.sql.analyze.SqlType;
 import terrane.query.sql.cut.relation.FlatRelation;
 import terrane.query.sql.cut.relation.Trees;
 import terrane.query.sql.tree.Expr;
+import terrane.query.sql.tree.QueryNode;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -26,6 +28,24 @@ public final class BucketFinder {
         this.relation = relation;
         this.binder = binder;
         this.grains = new GrainFinder(relation, binder, types);
+    }
+
+    /// Whether a SELECT with `DISTINCT ON` or `row_number()` calls the functions of [#ofEpoch].
+    public static boolean mayPartitionByEpoch(QueryNode statement) {
+        return QueryNode.within(statement.node()).stream()
+                .anyMatch(select -> {
+                    var called =
+                            Trees.results(select).stream()
+                                    .flatMap(Trees::parts)
+                                    .map(Expr::function)
+                                    .toList();
+                    return called.containsAll(List.of("floor", "date_part"))
+                            && (called.contains("row_number")
+                                    || select.node()
+                                                    .path("modifiers")
+                                                    .findValue("distinct_on_targets")
+                                            != null);
+                });
     }
 
     /// @param key resolved
