@@ -71,8 +71,11 @@ public record FormatLevel(int number) implements Comparable<FormatLevel> {
     /// Lets downsampling remove native histograms.
     public static final FormatLevel THINNED_HISTOGRAMS = new FormatLevel(18);
 
+    /// Lets pieces compute sketches, and percentiles of windows.
+    public static final FormatLevel SKETCHES = new FormatLevel(19);
+
     /// The highest level that this program knows.
-    public static final FormatLevel CURRENT = THINNED_HISTOGRAMS;
+    public static final FormatLevel CURRENT = SKETCHES;
 
     /// What this program tells others as its version. The level is a part of the text, because
     /// every release takes any text there.

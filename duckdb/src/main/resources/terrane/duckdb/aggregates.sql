@@ -12,7 +12,8 @@ CREATE MACRO __state_batches(states) AS list_transform([coalesce(states, [])], l
   list_transform(range(0, len(all_states), 256), lambda i:
   coalesce(array_to_string(all_states[i + 1:i + 256], ','), '')))[1];
 CREATE MACRO __hll_merged(states) AS from_base64(__hll_of_states(coalesce(array_to_string(
-  list_transform(__state_batches(states), lambda batch: __hll_of_states(batch)), ','), '')));
+  CASE WHEN len(states) <= 256 THEN states
+  ELSE list_transform(__state_batches(states), lambda batch: __hll_of_states(batch)) END, ','), '')));
 
 -- See KEY_BASE in QuantileSketch.
 CREATE MACRO __uddsketch_key(error_rate, x) AS CASE WHEN x = 0 THEN 0 WHEN isfinite(x)
@@ -20,8 +21,9 @@ CREATE MACRO __uddsketch_key(error_rate, x) AS CASE WHEN x = 0 THEN 0 WHEN isfin
 CREATE MACRO __uddsketch_state(buckets, error_rate, keys) AS
   from_base64(__uddsketch_of_keys(buckets, error_rate, coalesce(keys::VARCHAR, '')));
 CREATE MACRO __uddsketch_merged(buckets, error_rate, states) AS from_base64(__uddsketch_of_states(
-  buckets, error_rate, coalesce(array_to_string(list_transform(__state_batches(states),
-  lambda batch: __uddsketch_of_states(buckets, error_rate, batch)), ','), '')));
+  buckets, error_rate, coalesce(array_to_string(CASE WHEN len(states) <= 256 THEN states
+  ELSE list_transform(__state_batches(states),
+  lambda batch: __uddsketch_of_states(buckets, error_rate, batch)) END, ','), '')));
 CREATE MACRO uddsketch_calc(quantile, state) AS __uddsketch_calc(quantile, __state_text(state));
 
 -- Of the column greptime_histogram.

@@ -35,6 +35,25 @@ class PieceLevelTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"18, false", "19, true"})
+    void sketchesAndPercentilesOfWindowsNeedTheirLevel(
+            int level, boolean hasThem, @TempDir Path folder) throws Exception {
+        var cluster = new FakeCluster();
+        cluster.level = new FormatLevel(level);
+        try (var frontend = new FakeFrontend(cluster, folder)) {
+            assertThat(frontend.post("/write?db=public", "cpu,host=a usage=1 7").statusCode())
+                    .isEqualTo(204);
+
+            String sketch = frontend.sql("EXPLAIN SELECT uddsketch_state(9, 0.1, usage) FROM cpu");
+            String window =
+                    frontend.sql("EXPLAIN SELECT median(usage) OVER (PARTITION BY host) FROM cpu");
+
+            assertThat(sketch.contains("__uddsketch_merged")).as(sketch).isEqualTo(hasThem);
+            assertThat(window.contains("__window_0")).as(window).isEqualTo(hasThem);
+        }
+    }
+
+    @ParameterizedTest
     @CsvSource({"16, false", "17, true"})
     void bucketsNeedTheirLevel(int level, boolean hasBuckets, @TempDir Path folder)
             throws Exception {

@@ -46,6 +46,9 @@ class BucketPropertyTest {
             dev, @, first_value(n), last_value(msg ORDER BY ts), arg_max(n, ts), \
             first(v ORDER BY ts DESC) c FROM $ GROUP BY ALL HAVING c < 2
             count(*) FROM (SELECT DISTINCT dev, @ FROM $)
+            dev, @, median(n), quantile_disc(v, [0.2, 0.7]), approx_quantile(v, 0.5) \
+            FILTER (n > 1) FROM $ GROUP BY 1, 2 \
+            HAVING percentile_cont(0.9) WITHIN GROUP (ORDER BY v) > 245
             part, msg, sum(v) FROM (SELECT DISTINCT ON (dev, @) * FROM $ \
             ORDER BY dev, @, ts DESC) GROUP BY ALL
             sum(v) FROM (SELECT *, row_number() OVER (PARTITION BY @, dev ORDER BY ts) r FROM $) \

@@ -104,6 +104,7 @@ public record PieceRequest(
         return shape instanceof Shape.Grouped(var keys, var spans, _)
                 && spans.isEmpty()
                 && !hasRanks()
+                && !hasSketches()
                 && keys.stream()
                         .flatMap(RowExpr::parts)
                         .noneMatch(part ->
@@ -126,7 +127,7 @@ public record PieceRequest(
                     case Shape.Top _, Shape.Filtered _ -> List.<RowExpr>of();
                 };
         var read = all.stream().flatMap(RowExpr::columnIds).toList();
-        return read.contains(time.columnId()) && windows.isEmpty() && !hasRanks()
+        return read.contains(time.columnId()) && windows.isEmpty() && !hasSketches()
                 ? schema.tags().stream().filter(tag -> read.contains(tag.id())).toList()
                 : List.of();
     }
@@ -136,9 +137,22 @@ public record PieceRequest(
     }
 
     public boolean hasRanks() {
+        return has(Reduction.RANKS);
+    }
+
+    public boolean hasSketches() {
+        return has(Reduction.DISTINCT_SKETCH) || has(Reduction.QUANTILE_SKETCH);
+    }
+
+    private boolean has(Reduction reduction) {
         return shape instanceof Shape.Grouped grouped
-                && grouped.partials().stream()
-                        .anyMatch(each -> each.reduction() == Reduction.RANKS);
+                && grouped.partials().stream().anyMatch(each -> each.reduction() == reduction);
+    }
+
+    public boolean hasWindowPercentiles() {
+        return windows.stream()
+                .flatMap(each -> each.functions().stream())
+                .anyMatch(function -> function.percentile().isPresent());
     }
 
     public boolean hasTopOfSpans() {
@@ -288,7 +302,15 @@ public record PieceRequest(
         AT_MAX,
         /// Of a double, a text with `ValueBuckets`. A `RankRequest` follows the operand. From
         /// format level 13 on.
-        RANKS
+        RANKS,
+
+        /// A text with the state of `hll`. The operands are a condition, and an integer or a column
+        /// of texts. This and the next from format level 19 on.
+        DISTINCT_SKETCH,
+
+        /// A text with that of `uddsketch_state`. The operands are a condition, a double, and as
+        /// constants the number of buckets and the error rate.
+        QUANTILE_SKETCH
     }
 
     public record Partial(Reduction reduction, List<RowExpr> operands) {

@@ -63,7 +63,10 @@ public record Windows(
         MIN,
         MAX,
         /// The sum of the squared deviations of doubles from their mean.
-        SPREAD;
+        SPREAD,
+
+        /// Of doubles. From format level 19 on.
+        PERCENTILE;
 
         /// Whether it takes the value of one row, which may then be a text.
         public boolean picksRow() {
@@ -87,7 +90,22 @@ public record Windows(
     }
 
     /// @param type of the result
-    public record Function(Kind kind, RowExpr operand, Frame frame, ColumnType type) {}
+    /// @param percentile present for [Kind#PERCENTILE]
+    public record Function(
+            Kind kind,
+            RowExpr operand,
+            Frame frame,
+            ColumnType type,
+            Optional<Percentile> percentile) {
+        public Function(Kind kind, RowExpr operand, Frame frame, ColumnType type) {
+            this(kind, operand, frame, type, Optional.empty());
+        }
+
+        public static Function of(Percentile percentile, RowExpr operand, Frame frame) {
+            return new Function(
+                    Kind.PERCENTILE, operand, frame, ColumnType.FLOAT64, Optional.of(percentile));
+        }
+    }
 
     /// @param index of a function
     public static int columnId(int index) {

@@ -8,14 +8,13 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.TreeSet;
 
 /// A HyperLogLog sketch, which counts distinct values. Its bytes depend only on the set of values,
 /// and users store them: see `docs/formats/sketches.md`.
 ///
 /// A value becomes a token: 16 bits of its hash, and the number of zeros behind them. A small
 /// sketch keeps the tokens, which tell more values apart than registers do.
-final class DistinctSketch {
+public final class DistinctSketch implements Sketch {
     private static final byte KIND = 'H';
     private static final byte VERSION = 1;
     private static final byte SPARSE = 0;
@@ -32,11 +31,22 @@ final class DistinctSketch {
     /// More would take more bytes than the registers.
     private static final int TOKENS_MAX = DENSE_BYTES / TOKEN_BYTES;
 
-    private final TreeSet<Integer> tokens = new TreeSet<>();
+    private static final int MULTIPLIER = 0x9E3779B9;
+
+    /// Until there are registers, a hash table that is at most half full: 1 more than a token, or
+    /// 0.
+    private int[] tokens = new int[8];
+
+    private int tokenCount;
     private @Nullable HyperLogLog registers;
 
     static int token(String value) {
-        long hash = Hashing.murmur3_128().hashBytesToLong(value.getBytes(StandardCharsets.UTF_8));
+        byte[] text = value.getBytes(StandardCharsets.UTF_8);
+        return token(text, 0, text.length);
+    }
+
+    public static int token(byte[] text, int from, int to) {
+        long hash = Hashing.murmur3_128().hashBytesToLong(text, from, to - from);
         int zeros = Math.min(Long.numberOfLeadingZeros(hash << INDEX_BITS), ZEROS_MAX);
         return (int) (hash >>> ZEROS_MAX) << ZERO_BITS | zeros;
     }
@@ -50,18 +60,57 @@ final class DistinctSketch {
         return (long) (token >>> ZERO_BITS) << ZEROS_MAX | (1L << (ZEROS_MAX - 1)) >>> zeros(token);
     }
 
-    void add(int token) {
+    @Override
+    public void add(long token) {
         if (registers != null) {
-            registers.add(hash(token));
-        } else if (tokens.add(token) && tokens.size() > TOKENS_MAX) {
-            var _ = dense();
+            registers.add(hash((int) token));
+            return;
         }
+        tokenCount += put((int) token + 1) ? 1 : 0;
+        if (tokenCount > TOKENS_MAX) {
+            var _ = dense();
+        } else if (2 * tokenCount > tokens.length) {
+            int[] all = listed();
+            tokens = new int[2 * tokens.length];
+            for (int each : all) {
+                var _ = put(each + 1);
+            }
+        }
+    }
+
+    /// @return whether it is new
+    private boolean put(int entry) {
+        int mask = tokens.length - 1;
+        int at = (entry * MULTIPLIER) >>> Integer.numberOfLeadingZeros(mask);
+        while (tokens[at] != 0 && tokens[at] != entry) {
+            at = (at + 1) & mask;
+        }
+        boolean isNew = tokens[at] == 0;
+        tokens[at] = entry;
+        return isNew;
+    }
+
+    private int[] listed() {
+        int[] all = new int[tokenCount];
+        for (int at = 0, found = 0; found < all.length; at++) {
+            all[found] = tokens[at] - 1;
+            found += -tokens[at] >>> 31;
+        }
+        return all;
+    }
+
+    @Override
+    public int sizeBytes() {
+        return 64 + (registers == null ? Integer.BYTES * tokens.length : DENSE_BYTES);
     }
 
     private HyperLogLog dense() {
         var dense = registers == null ? HyperLogLog.create(PRECISION) : registers;
-        tokens.forEach(token -> dense.add(hash(token)));
-        tokens.clear();
+        for (int token : listed()) {
+            dense.add(hash(token));
+        }
+        tokens = new int[0];
+        tokenCount = 0;
         registers = dense;
         return dense;
     }
@@ -100,13 +149,17 @@ final class DistinctSketch {
                 "the value is no state of hll; pass a result of Terrane's hll or hll_merge");
     }
 
-    byte[] encode() {
+    @Override
+    public byte[] encode() {
         var out =
                 ByteBuffer.allocate(
-                        HEAD_BYTES
-                                + (registers == null ? tokens.size() * TOKEN_BYTES : DENSE_BYTES));
+                        HEAD_BYTES + (registers == null ? tokenCount * TOKEN_BYTES : DENSE_BYTES));
         out.put(KIND).put(VERSION).put(registers == null ? SPARSE : DENSE);
-        tokens.forEach(token -> out.put((byte) (token >>> 16)).putShort(token.shortValue()));
+        int[] all = listed();
+        Arrays.sort(all);
+        for (int token : all) {
+            out.put((byte) (token >>> 16)).putShort((short) token);
+        }
         return (registers == null ? out : out.put(registers.getState())).array();
     }
 
@@ -115,7 +168,7 @@ final class DistinctSketch {
             return Math.round(registers.getDistinctCountEstimate());
         }
         // Two values have one token with a probability of 1 in 3 * 2^16.
-        double count = tokens.size();
+        double count = tokenCount;
         return Math.round(count + count * (count - 1) / (6 << INDEX_BITS));
     }
 }

@@ -5,12 +5,14 @@ import static org.duckdb.DuckDBColumnType.VARCHAR;
 
 import org.jspecify.annotations.Nullable;
 
-import java.math.BigDecimal;
+import terrane.core.scan.Percentile;
+
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
-import java.util.function.LongToDoubleFunction;
+import java.util.function.ToDoubleBiFunction;
 import java.util.stream.DoubleStream;
 
 /// Combines what regions have computed of a variance or a percentile. As in [SketchFunctions], a
@@ -23,11 +25,52 @@ public final class PartialFunctions {
     static void register(Connection c) throws SQLException {
         new Signature("__covariance_of_text", DOUBLE, VARCHAR, DOUBLE)
                 .register(c, row -> covariance(numbers(row.text(0)), row.real(1)));
-        new Signature("__quantile_of_text", DOUBLE, VARCHAR, DOUBLE)
-                .register(c, row -> quantile(numbers(row.text(0)), row.real(1)));
-        new Signature("__discrete_quantile_of_text", DOUBLE, VARCHAR, DOUBLE, VARCHAR)
-                .register(
-                        c, row -> discreteQuantile(numbers(row.text(0)), row.real(1), row.text(2)));
+        for (var method : List.of(Percentile.Method.CONTINUOUS, Percentile.Method.DISCRETE)) {
+            register(
+                    c,
+                    method,
+                    "quantile_of_text",
+                    (text, percentile) -> {
+                        var counts = counts(numbers(text));
+                        return percentile.of(total(counts), rank -> at(counts, rank));
+                    });
+        }
+    }
+
+    /// Of a function that takes a text with values, the fraction, and for a discrete percentile its
+    /// decimal.
+    public static String name(Percentile.Method method, String suffix) {
+        return switch (method) {
+            case CONTINUOUS -> "__" + suffix;
+            case FLOAT -> "__float_" + suffix;
+            case CENTERED -> "__centered_" + suffix;
+            case DISCRETE -> "__discrete_" + suffix;
+        };
+    }
+
+    static void register(
+            Connection c,
+            Percentile.Method method,
+            String suffix,
+            ToDoubleBiFunction<String, Percentile> body)
+            throws SQLException {
+        boolean isDiscrete = method == Percentile.Method.DISCRETE;
+        var signature =
+                isDiscrete
+                        ? new Signature(name(method, suffix), DOUBLE, VARCHAR, DOUBLE, VARCHAR)
+                        : new Signature(name(method, suffix), DOUBLE, VARCHAR, DOUBLE);
+        signature.register(
+                c,
+                row -> {
+                    try {
+                        return body.applyAsDouble(
+                                row.text(0),
+                                new Percentile(method, row.real(1), isDiscrete ? row.text(2) : ""));
+                    } catch (ArithmeticException _) {
+                        throw Arguments.refused(
+                                "a value may have lost digits"); // the next method answers
+                    }
+                });
     }
 
     private static double[] numbers(String list) {
@@ -83,68 +126,7 @@ public final class PartialFunctions {
         return count > less ? products / (count - less) : null;
     }
 
-    /// Interpolates as `quantile_cont` does.
-    ///
     /// @param parts of each a value, and how often it occurs
-    private static double quantile(double[] parts, double fraction) {
-        var counts = counts(parts);
-        return quantile(total(counts), rank -> at(counts, rank), fraction);
-    }
-
-    /// @param values by their ranks, from 0
-    static double quantile(long total, LongToDoubleFunction values, double fraction) {
-        double rank = (double) (total - 1) * fraction;
-        double low = values.applyAsDouble((long) Math.floor(rank));
-        double share = rank - Math.floor(rank);
-        return share == 0
-                ? low
-                : low * (1 - share) + values.applyAsDouble((long) Math.ceil(rank)) * share;
-    }
-
-    /// DuckDB interpolates floats otherwise, which shows in the last digit and beside an infinity.
-    static double floatQuantile(long total, LongToDoubleFunction values, double fraction) {
-        double rank = (double) (total - 1) * fraction;
-        double low = values.applyAsDouble((long) Math.floor(rank));
-        double share = rank - Math.floor(rank);
-        return share == 0
-                ? low
-                : low + (values.applyAsDouble((long) Math.ceil(rank)) - low) * share;
-    }
-
-    /// Each value stands at the centre of its share. That is what the digest of `approx_quantile`
-    /// gives for few values, and estimates for many.
-    static double centeredQuantile(long total, LongToDoubleFunction values, double fraction) {
-        double rank = Math.clamp((double) total * fraction - 0.5, 0, (double) (total - 1));
-        double low = values.applyAsDouble((long) Math.floor(rank));
-        double high = values.applyAsDouble((long) Math.ceil(rank));
-        double share = rank - Math.floor(rank);
-        return Math.max(low, Math.min(high, low * (1 - share) + high * share));
-    }
-
-    /// Chooses a value as `quantile_disc` does.
-    ///
-    /// @param decimal the fraction once more if it is a DECIMAL, which is not rounded; else empty
-    private static double discreteQuantile(double[] parts, double fraction, String decimal) {
-        var counts = counts(parts);
-        return discreteQuantile(total(counts), rank -> at(counts, rank), fraction, decimal);
-    }
-
-    static double discreteQuantile(
-            long total, LongToDoubleFunction values, double fraction, String decimal) {
-        long above =
-                decimal.isEmpty()
-                        ? (long) Math.floor((double) total - (double) total * fraction)
-                        : BigDecimal.ONE
-                                .subtract(new BigDecimal(decimal))
-                                .multiply(BigDecimal.valueOf(total))
-                                .longValue();
-        double value = values.applyAsDouble(Math.max(1, total - above) - 1);
-        if (Double.isFinite(value) && Math.abs(value) >= 0x1p53) {
-            throw Arguments.refused("a value may have lost digits"); // the next method answers
-        }
-        return value;
-    }
-
     private static NavigableMap<Double, Long> counts(double[] parts) {
         var counts = new TreeMap<Double, Long>();
         for (int i = 0; i < parts.length; i += 2) {

@@ -3,8 +3,8 @@ package terrane.duckdb.function;
 import static terrane.duckdb.function.Arguments.refused;
 
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.OptionalDouble;
-import java.util.TreeMap;
 
 /// A UDDSketch (Epicoco and others, 2020), which estimates quantiles within a relative error. Its
 /// bytes depend only on the values and not on their order, and users store them: see
@@ -12,7 +12,7 @@ import java.util.TreeMap;
 ///
 /// Bucket `i` counts the magnitudes up to `gamma^i`. When there are too many buckets, each two
 /// become one, which squares gamma.
-final class QuantileSketch {
+public final class QuantileSketch implements Sketch {
     static final int BUCKETS_MAX = 1_000_000;
 
     private static final byte KIND = 'U';
@@ -32,9 +32,9 @@ final class QuantileSketch {
     private final int bucketsMax;
     private final double error;
     private int collapses;
-    private TreeMap<Long, Long> counts = new TreeMap<>();
+    private KeyCounts counts = new KeyCounts(0);
 
-    QuantileSketch(int bucketsMax, double error) {
+    public QuantileSketch(int bucketsMax, double error) {
         this.bucketsMax = bucketsMax;
         this.error = checkedError(error);
     }
@@ -46,9 +46,44 @@ final class QuantileSketch {
         return error;
     }
 
+    public static boolean isPossible(long buckets, double error) {
+        return buckets >= 1 && buckets <= BUCKETS_MAX && error >= ERROR_MIN && error < 1;
+    }
+
+    /// The logarithm of gamma.
+    public static double step(double error) {
+        return StrictMath.log((1 + checkedError(error)) / (1 - error));
+    }
+
+    /// The key of a finite value.
+    ///
+    /// @throws ArithmeticException if it depends on the last digit of a logarithm, in which Java
+    ///   and DuckDB may differ
+    public static long key(double value, double step) {
+        if (value == 0) {
+            return 0;
+        }
+        double bucket = Math.log(Math.abs(value)) / step;
+        if (Math.abs(bucket - Math.rint(bucket)) < Math.abs(bucket) * 0x1p-50) {
+            throw new ArithmeticException("a value lies on the bound of a bucket");
+        }
+        long key = KEY_BASE + (long) Math.ceil(bucket);
+        return value < 0 ? -key : key;
+    }
+
+    @Override
+    public void add(long key) {
+        add(key, 1);
+    }
+
+    @Override
+    public int sizeBytes() {
+        return counts.sizeBytes();
+    }
+
     /// @param key of a sketch without collapses
     void add(long key, long count) {
-        counts.merge(collapsed(key, collapses), count, Math::addExact);
+        counts.add(collapsed(key, collapses), count);
         shrink();
     }
 
@@ -62,8 +97,9 @@ final class QuantileSketch {
         while (collapses < other.collapses) {
             collapse();
         }
-        other.counts.forEach((key, count) ->
-                counts.merge(collapsed(key, collapses - other.collapses), count, Math::addExact));
+        counts.expect(other.counts.size());
+        other.counts.forEach(
+                (key, count) -> counts.add(collapsed(key, collapses - other.collapses), count));
         shrink();
     }
 
@@ -74,14 +110,14 @@ final class QuantileSketch {
     }
 
     private void collapse() {
-        var fewer = new TreeMap<Long, Long>();
-        counts.forEach((key, count) -> fewer.merge(collapsed(key, 1), count, Math::addExact));
+        var fewer = new KeyCounts(counts.size());
+        counts.forEach((key, count) -> fewer.add(collapsed(key, 1), count));
         counts = fewer;
         collapses++;
     }
 
     private static long collapsed(long key, int times) {
-        return Long.signum(key) * (KEY_BASE + Math.ceilDiv(Math.abs(key) - KEY_BASE, 1L << times));
+        return Long.signum(key) * (KEY_BASE - ((KEY_BASE - Math.abs(key)) >> times));
     }
 
     /// Empty if the sketch has no values.
@@ -89,12 +125,13 @@ final class QuantileSketch {
         if (Double.isNaN(share) || share < 0 || share > 1) {
             throw refused("a quantile is a number from 0 to 1, not %s", share);
         }
-        long total = counts.values().stream().reduce(0L, Math::addExact);
+        long[] keys = counts.sortedKeys();
+        long total = Arrays.stream(keys).map(counts::count).reduce(0, Math::addExact);
         long rank = Math.min(total, (long) (total * share) + 1);
-        for (var bucket : counts.entrySet()) {
-            rank -= bucket.getValue();
+        for (long key : keys) {
+            rank -= counts.count(key);
             if (rank <= 0) {
-                return OptionalDouble.of(value(bucket.getKey()));
+                return OptionalDouble.of(value(key));
             }
         }
         return OptionalDouble.empty();
@@ -111,10 +148,13 @@ final class QuantileSketch {
         return Long.signum(key) * Math.min(size, Double.MAX_VALUE);
     }
 
-    byte[] encode() {
+    @Override
+    public byte[] encode() {
         var out = ByteBuffer.allocate(HEAD_BYTES + counts.size() * 2 * Long.BYTES);
         out.put(KIND).put(VERSION).put((byte) collapses).putInt(bucketsMax).putDouble(error);
-        counts.forEach((key, count) -> out.putLong(key).putLong(count));
+        for (long key : counts.sortedKeys()) {
+            out.putLong(key).putLong(counts.count(key));
+        }
         return out.array();
     }
 
@@ -135,13 +175,14 @@ final class QuantileSketch {
         int collapses = Byte.toUnsignedInt(in.get());
         var sketch = new QuantileSketch(in.getInt(), in.getDouble());
         sketch.collapses = collapses;
+        sketch.counts.expect(in.remaining() / (2 * Long.BYTES));
         while (in.hasRemaining()) {
             long key = in.getLong();
             long count = in.getLong();
             if (count <= 0 || key <= -2 * KEY_BASE || key >= 2 * KEY_BASE) {
                 throw damaged();
             }
-            sketch.counts.put(key, count);
+            sketch.counts.add(key, count);
         }
         if (collapses > COLLAPSES_MAX) {
             throw damaged();

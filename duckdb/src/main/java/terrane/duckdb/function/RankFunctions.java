@@ -1,12 +1,10 @@
 package terrane.duckdb.function;
 
-import static org.duckdb.DuckDBColumnType.DOUBLE;
-import static org.duckdb.DuckDBColumnType.VARCHAR;
-
 import terrane.core.HeapLimit;
 import terrane.core.rank.RankRequest;
 import terrane.core.rank.RankSearch;
 import terrane.core.rank.RankedValues;
+import terrane.core.scan.Percentile;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -58,41 +56,16 @@ public final class RankFunctions {
     }
 
     public void register(Connection connection) throws SQLException {
-        new Signature("__" + SUFFIX, DOUBLE, VARCHAR, DOUBLE)
-                .register(
-                        connection,
-                        row -> {
-                            var values = read(row.text(0));
-                            return PartialFunctions.quantile(
-                                    values.total(), rank -> valueAt(values, rank), row.real(1));
-                        });
-        new Signature("__float_" + SUFFIX, DOUBLE, VARCHAR, DOUBLE)
-                .register(
-                        connection,
-                        row -> {
-                            var values = read(row.text(0));
-                            return PartialFunctions.floatQuantile(
-                                    values.total(), rank -> valueAt(values, rank), row.real(1));
-                        });
-        new Signature("__centered_" + SUFFIX, DOUBLE, VARCHAR, DOUBLE)
-                .register(
-                        connection,
-                        row -> {
-                            var values = read(row.text(0));
-                            return PartialFunctions.centeredQuantile(
-                                    values.total(), rank -> valueAt(values, rank), row.real(1));
-                        });
-        new Signature("__discrete_" + SUFFIX, DOUBLE, VARCHAR, DOUBLE, VARCHAR)
-                .register(
-                        connection,
-                        row -> {
-                            var values = read(row.text(0));
-                            return PartialFunctions.discreteQuantile(
-                                    values.total(),
-                                    rank -> valueAt(values, rank),
-                                    row.real(1),
-                                    row.text(2));
-                        });
+        for (var method : Percentile.Method.values()) {
+            PartialFunctions.register(
+                    connection,
+                    method,
+                    SUFFIX,
+                    (text, percentile) -> {
+                        var values = read(text);
+                        return percentile.of(values.total(), rank -> valueAt(values, rank));
+                    });
+        }
     }
 
     private RankedValues read(String buckets) {

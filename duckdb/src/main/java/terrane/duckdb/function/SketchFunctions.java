@@ -5,22 +5,18 @@ import static org.duckdb.DuckDBColumnType.INTEGER;
 import static org.duckdb.DuckDBColumnType.UBIGINT;
 import static org.duckdb.DuckDBColumnType.VARCHAR;
 
-import com.google.common.base.CharMatcher;
-import com.google.common.base.Splitter;
-
 import org.jspecify.annotations.Nullable;
 
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Base64;
+import java.util.List;
+import java.util.stream.Stream;
 
 /// Makes, merges and reads the states of sketches, for the macros in `aggregates.sql`. The driver
 /// has no aggregates in Java. So one of DuckDB's aggregates reduces a group first, and these
 /// functions get its result as text. States are in base 64.
 final class SketchFunctions {
-    private static final Splitter ITEMS =
-            Splitter.on(CharMatcher.anyOf(", []{}")).omitEmptyStrings();
-
     private SketchFunctions() {}
 
     static void register(Connection c) throws SQLException {
@@ -32,7 +28,8 @@ final class SketchFunctions {
                 .register(c, row -> text(ofStates(row.text(0)).encode()));
         new Signature("__hll_count", UBIGINT, VARCHAR)
                 .register(c, row -> ofStates(row.text(0)).count());
-        new Signature("__uddsketch_step", DOUBLE, DOUBLE).register(c, row -> step(row.real(0)));
+        new Signature("__uddsketch_step", DOUBLE, DOUBLE)
+                .register(c, row -> QuantileSketch.step(row.real(0)));
         new Signature("__uddsketch_of_keys", VARCHAR, DOUBLE, DOUBLE, VARCHAR)
                 .register(c, SketchFunctions::ofKeys);
         new Signature("__uddsketch_of_states", VARCHAR, DOUBLE, DOUBLE, VARCHAR)
@@ -41,13 +38,22 @@ final class SketchFunctions {
                 .register(c, SketchFunctions::quantile);
     }
 
+    /// Of a list or a map as DuckDB prints it, or of texts with commas between them.
+    private static List<String> items(String all) {
+        boolean hasBrackets = all.length() > 1 && (all.startsWith("[") || all.startsWith("{"));
+        return Stream.of((hasBrackets ? all.substring(1, all.length() - 1) : all).split(",", -1))
+                .map(String::trim)
+                .filter(item -> !item.isEmpty())
+                .toList();
+    }
+
     private static String text(byte[] state) {
         return Base64.getEncoder().encodeToString(state);
     }
 
     private static DistinctSketch ofTokens(String tokens) {
         var sketch = new DistinctSketch();
-        for (String token : ITEMS.split(tokens)) {
+        for (String token : items(tokens)) {
             if (!token.equals("NULL")) {
                 sketch.add(Integer.parseInt(token));
             }
@@ -57,13 +63,8 @@ final class SketchFunctions {
 
     private static DistinctSketch ofStates(String states) {
         var sketch = new DistinctSketch();
-        ITEMS.split(states).forEach(state -> sketch.merge(Base64.getDecoder().decode(state)));
+        items(states).forEach(state -> sketch.merge(Base64.getDecoder().decode(state)));
         return sketch;
-    }
-
-    /// The logarithm of gamma.
-    private static double step(double error) {
-        return StrictMath.log((1 + QuantileSketch.checkedError(error)) / (1 - error));
     }
 
     private static QuantileSketch empty(Arguments row) {
@@ -74,7 +75,7 @@ final class SketchFunctions {
     /// Reads a histogram such as `{7=2, 9=1}`.
     private static String ofKeys(Arguments row) {
         var sketch = empty(row);
-        for (String bucket : ITEMS.split(row.text(2))) {
+        for (String bucket : items(row.text(2))) {
             int sign = bucket.indexOf('=');
             sketch.add(
                     Long.parseLong(bucket, 0, sign, 10),
@@ -85,7 +86,7 @@ final class SketchFunctions {
 
     private static String merged(Arguments row) {
         var sketch = empty(row);
-        for (String state : ITEMS.split(row.text(2))) {
+        for (String state : items(row.text(2))) {
             sketch.merge(QuantileSketch.decode(Base64.getDecoder().decode(state)));
         }
         return text(sketch.encode());

@@ -173,6 +173,19 @@ final class ExprCompiler {
                 : compile(key);
     }
 
+    /// A function of the texts of a column, or of the digits of an integer.
+    CompiledExpr ofText(RowExpr value, TextFunction function) {
+        if (value instanceof RowExpr.Stored(int id)
+                && column(id).type().physical() == ColumnType.Physical.BYTES) {
+            return load(column(id), function);
+        }
+        var whole = compile(value);
+        check(!whole.isReal(), value);
+        var out = new RowVector(false);
+        return new CompiledExpr(
+                false, block -> WholeLoops.ofDigits(whole.of(block), function, out, block));
+    }
+
     static void check(boolean isValid, Object part) {
         if (!isValid) {
             throw refused(part);

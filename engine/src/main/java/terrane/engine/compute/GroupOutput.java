@@ -107,10 +107,7 @@ final class GroupOutput implements PieceOutput {
         this.times = compiler.compile(new RowExpr.Stored(compiler.timeId()));
         this.partials =
                 shape.partials().stream()
-                        .map(each ->
-                                each.reduction() == PieceRequest.Reduction.RANKS
-                                        ? new RankStates(each, shape, compiler)
-                                        : PartialStates.of(each, compiler))
+                        .map(each -> GroupPartial.of(each, shape, compiler))
                         .toList();
         this.rows = rows;
         boolean hasLabels =
@@ -424,6 +421,11 @@ final class GroupOutput implements PieceOutput {
         var columns = new ArrayList<>(rows.values());
         partials.forEach(partial -> columns.addAll(partial.columns()));
         return new PieceWorker.Found(groups.size(), columns);
+    }
+
+    @Override
+    public boolean isDueToSend() {
+        return partials.stream().anyMatch(GroupPartial::isDueToSend);
     }
 
     @Override

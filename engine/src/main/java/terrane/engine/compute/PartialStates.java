@@ -145,7 +145,8 @@ final class PartialStates implements GroupPartial {
             }
             case SPREAD -> addSpread(group, from, to, count);
             case MIN, MAX, AT_MIN, AT_MAX -> addExtreme(group, from, to, count);
-            case RANKS -> throw new IllegalStateException(reduction.name());
+            case RANKS, DISTINCT_SKETCH, QUANTILE_SKETCH ->
+                    throw new IllegalStateException(reduction.name());
         }
     }
 
@@ -361,7 +362,8 @@ final class PartialStates implements GroupPartial {
             case SPREAD ->
                     List.of(numbers, column(results, 1), column(thirds, 1), column(seconds, 1));
             case MIN, MAX, AT_MIN, AT_MAX -> List.of(column(results, 2));
-            case RANKS -> throw new IllegalStateException(reduction.name());
+            case RANKS, DISTINCT_SKETCH, QUANTILE_SKETCH ->
+                    throw new IllegalStateException(reduction.name());
         };
     }
 

@@ -51,5 +51,10 @@ interface PieceOutput {
         return 0;
     }
 
+    /// See [PieceWorker#isDueToSend].
+    default boolean isDueToSend() {
+        return false;
+    }
+
     PieceWorker.Found result() throws IOException;
 }

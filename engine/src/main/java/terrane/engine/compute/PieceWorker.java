@@ -488,6 +488,11 @@ public final class PieceWorker {
         return output.groupCount();
     }
 
+    /// Whether its result should be sent now, and another worker go on.
+    public boolean isDueToSend() {
+        return output.isDueToSend();
+    }
+
     public long rowsRead() {
         return rowsRead;
     }

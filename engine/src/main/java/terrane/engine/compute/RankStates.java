@@ -7,14 +7,12 @@ import terrane.core.rank.RankRequest;
 import terrane.core.rank.ValueBuckets;
 import terrane.core.rows.ColumnValues;
 import terrane.core.scan.PieceRequest;
-import terrane.core.table.ColumnType;
 
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.IntStream;
 
 /// The [ValueBuckets] of all groups, within a limit on their number.
 final class RankStates implements GroupPartial {
@@ -203,19 +201,11 @@ final class RankStates implements GroupPartial {
 
     @Override
     public List<ColumnValues> columns() {
-        byte[][] texts = new byte[states.length][];
-        long[] valid = new long[Math.ceilDiv(states.length, Long.SIZE)];
-        for (int group = 0; group < states.length; group++) {
-            var state = states[group];
-            texts[group] = state == null ? new byte[0] : state.encode(request.search());
-            valid[group >> 6] |= state == null ? 0 : 1L << group;
-        }
         return List.of(
-                new ColumnValues.Bytes(
-                        0,
-                        ColumnType.STRING,
-                        Optional.of(valid),
-                        texts,
-                        IntStream.range(0, states.length).toArray()));
+                GroupPartial.texts(
+                        states.length,
+                        group ->
+                                Optional.ofNullable(states[group])
+                                        .map(state -> state.encode(request.search()))));
     }
 }

@@ -2,6 +2,7 @@ package terrane.engine.compute;
 
 import terrane.core.scan.RowExpr.Operation;
 import terrane.engine.page.ValuePage;
+import terrane.engine.text.TextFunction;
 
 /// Arithmetic over vectors of integers. Where their bounds rule an overflow out, the loops have no
 /// branch, and the JVM computes several rows with one instruction.
@@ -16,6 +17,27 @@ final class WholeLoops {
     private static final long EXACT = 1L << 52;
 
     private WholeLoops() {}
+
+    /// A function of each integer's text.
+    static RowVector ofDigits(
+            RowVector values, TextFunction function, RowVector out, RowBlock block) {
+        byte[] text = new byte[Long.toString(Long.MIN_VALUE).length()];
+        long[] from = values.longs();
+        long[] into = out.begin(block.count()).longs();
+        for (int i = 0; i < block.count(); i++) {
+            int start = text.length;
+            long rest = from[i] < 0 ? from[i] : -from[i]; // the least integer has no opposite
+            do {
+                text[--start] = (byte) ('0' - rest % 10);
+                rest /= 10;
+            } while (rest != 0);
+            if (from[i] < 0) {
+                text[--start] = '-';
+            }
+            into[i] = function.apply(text, start, text.length);
+        }
+        return out.nullWhere(values, values);
+    }
 
     /// Whether all values lie between two bounds of this size.
     static boolean isWithin(RowVector values, long bound) {

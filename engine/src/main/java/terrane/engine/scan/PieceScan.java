@@ -621,7 +621,8 @@ final class PieceScan {
                 new BucketChoice(
                         region.schema(),
                         request.bucketTags(region.schema()),
-                        rowCount / threadCount());
+                        rowCount / threadCount(),
+                        request.hasRanks());
         var done =
                 new BucketChoice.Progress(
                         rowCount / tasks.size() * taskCount,
@@ -681,7 +682,8 @@ final class PieceScan {
                 }
                 checkGroups(worker, ++taskCount);
                 if ((hasRounds() && bytes(parts) >= ROUND_BYTES)
-                        || (hasRanges && worker.seriesGroupCount() > ROUND_GROUPS)) {
+                        || (hasRanges && worker.seriesGroupCount() > ROUND_GROUPS)
+                        || worker.isDueToSend()) {
                     break;
                 }
             }

@@ -13,7 +13,7 @@ import java.util.function.ToIntFunction;
 ///
 /// @param tags see [terrane.core.scan.PieceRequest#bucketTags]
 /// @param rowCount about how many rows the thread will read
-public record BucketChoice(TableSchema schema, List<Column> tags, long rowCount) {
+public record BucketChoice(TableSchema schema, List<Column> tags, long rowCount, boolean hasRanks) {
     private static final int GROUPS_MIN = 1 << 13;
 
     /// To hash a group, send it and hash it again takes as long as to collect so many rows.
@@ -28,6 +28,14 @@ public record BucketChoice(TableSchema schema, List<Column> tags, long rowCount)
     /// A refusal drops at most one part in so many of the work.
     private static final int PARTS_MIN = 3;
 
+    /// Groups with percentiles cost far more, and mostly a second round.
+    private static final int RANKED_GROUPS_MIN = 1 << 8;
+
+    /// The same if the series of a group must be merged by time.
+    private static final int MERGED_RANKED_GROUPS_MIN = 1 << 11;
+
+    private static final int RANKED_GROUP_ROWS_MAX = 1 << 12;
+
     /// What a thread has done so far.
     ///
     /// @param tagGroupCount how many values of the tags its groups have
@@ -36,9 +44,10 @@ public record BucketChoice(TableSchema schema, List<Column> tags, long rowCount)
     /// As [#prefersBuckets], if no other series will come to these groups.
     public boolean hasSmallGroups(Progress done) {
         return !tags.isEmpty()
-                && done.groupCount() > GROUPS_MIN
-                && done.groupCount() / BUCKETS_MIN >= done.tagGroupCount()
-                && done.rowCount() / GROUP_ROWS_MAX < done.groupCount()
+                && done.groupCount() > (hasRanks ? RANKED_GROUPS_MIN : GROUPS_MIN)
+                && done.groupCount() / (hasRanks ? 2 : BUCKETS_MIN) >= done.tagGroupCount()
+                && done.rowCount() / (hasRanks ? RANKED_GROUP_ROWS_MAX : GROUP_ROWS_MAX)
+                        < done.groupCount()
                 && done.rowCount() <= rowCount / PARTS_MIN;
     }
 
@@ -53,6 +62,10 @@ public record BucketChoice(TableSchema schema, List<Column> tags, long rowCount)
     boolean prefersBuckets(Progress done, int seriesCount, ToIntFunction<Column> valueCounts) {
         int valueCount = tags.stream().mapToInt(valueCounts).reduce(1, Math::max);
         long seriesOfGroup = tags.equals(schema.tags()) ? 1 : Math.max(1, seriesCount / valueCount);
+        if (hasRanks) {
+            return hasSmallGroups(done)
+                    && (seriesOfGroup == 1 || done.groupCount() > MERGED_RANKED_GROUPS_MIN);
+        }
         // Series come in the order of their tags, so a group by the first tags has had all of them.
         boolean isComplete = tags.equals(schema.tags().subList(0, tags.size()));
         long rows = done.rowCount() * (isComplete ? 1 : seriesOfGroup);

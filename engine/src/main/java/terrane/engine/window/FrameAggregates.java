@@ -93,16 +93,21 @@ final class FrameAggregates {
         var validity = Columns.validity(count, row -> counts[row] > 0);
         if (values instanceof ColumnValues.Doubles doubles) {
             double[] results = new double[count];
-            slide(
-                    function.kind() == Windows.Kind.SPREAD
-                            ? new Spreads(doubles, results)
-                            : new Reals(function.kind(), doubles, results));
+            if (function.percentile().isPresent()) {
+                new FramePercentiles(frames, doubles, function.percentile().get()).compute(results);
+            } else {
+                slide(
+                        function.kind() == Windows.Kind.SPREAD
+                                ? new Spreads(doubles, results)
+                                : new Reals(function.kind(), doubles, results));
+            }
             check(type.physical() == ColumnType.Physical.DOUBLE, function);
             return new ColumnValues.Doubles(0, type, validity, results);
         }
         check(
                 type.physical() == ColumnType.Physical.LONG
-                        && function.kind() != Windows.Kind.SPREAD,
+                        && function.kind() != Windows.Kind.SPREAD
+                        && function.percentile().isEmpty(),
                 function);
         long[] results = new long[count];
         slide(new Wholes(function.kind(), (ColumnValues.Longs) values, results));

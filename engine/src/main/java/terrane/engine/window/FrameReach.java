@@ -13,7 +13,8 @@ record FrameReach(Windows windows) {
                         .allMatch(each ->
                                 each.frame().last() != Long.MAX_VALUE
                                         && (each.frame().first() != Long.MIN_VALUE
-                                                || each.kind() != Windows.Kind.SPREAD)
+                                                || (each.kind() != Windows.Kind.SPREAD
+                                                        && each.percentile().isEmpty()))
                                         && each.operand()
                                                 .columnIds()
                                                 .noneMatch(Windows::isFunction));

@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import terrane.core.cardinality.SeriesHash;
 import terrane.core.rows.ColumnValues;
+import terrane.core.scan.Percentile;
 import terrane.core.scan.PieceRequest;
 import terrane.core.scan.RowExpr;
 import terrane.core.scan.Windows;
@@ -170,6 +171,8 @@ public final class WindowStage {
             var function = windows.function(own);
             FrameAggregates.check(
                     function.operand().columnIds().allMatch(id -> id < own), function);
+            FrameAggregates.check(
+                    function.percentile().stream().allMatch(Percentile::isValid), function);
             if (!isTakenAsItIs(function, request)) {
                 operands.put(own, new RunExpr(function.operand(), request));
             }

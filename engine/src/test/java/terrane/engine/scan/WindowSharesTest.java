@@ -108,7 +108,10 @@ class WindowSharesTest {
     }
 
     private Windows.Function function() {
-        var kinds = List.copyOf(EnumSet.complementOf(EnumSet.of(Windows.Kind.SPREAD)));
+        var kinds =
+                List.copyOf(
+                        EnumSet.complementOf(
+                                EnumSet.of(Windows.Kind.SPREAD, Windows.Kind.PERCENTILE)));
         var kind = kinds.get(random.nextInt(kinds.size()));
         long first = random.nextInt(3) == 0 ? Long.MIN_VALUE : random.nextInt(-12, 4);
         long last = random.nextInt(12) == 0 ? Long.MAX_VALUE : random.nextInt(-4, 8);
@@ -185,6 +188,7 @@ class WindowSharesTest {
             case MIN -> present.reduce(Math::min);
             case MAX -> present.reduce(Math::max);
             case SPREAD -> throw new AssertionError("PushdownPropertyTest has it");
+            case PERCENTILE -> throw new AssertionError("DistributionPropertyTest has it");
         };
     }
 

@@ -36,7 +36,7 @@ class BucketChoiceTest {
     void groupsMustBeManyAndSmall(String name, long rows, int groups, int hosts, boolean isSmall) {
         var done = new BucketChoice.Progress(rows, groups, hosts);
 
-        assertThat(new BucketChoice(SCHEMA, List.of(HOST), 5_000_000).hasSmallGroups(done))
+        assertThat(new BucketChoice(SCHEMA, List.of(HOST), 5_000_000, false).hasSmallGroups(done))
                 .as(name)
                 .isEqualTo(isSmall);
     }
@@ -47,7 +47,7 @@ class BucketChoiceTest {
         var done = new BucketChoice.Progress(130_000, 20_000, 170);
 
         assertThat(
-                        new BucketChoice(SCHEMA, List.of(CITY), 5_000_000)
+                        new BucketChoice(SCHEMA, List.of(CITY), 5_000_000, false)
                                 .prefersBuckets(done, seriesCount, _ -> 500))
                 .isEqualTo(prefersBuckets);
     }

@@ -514,7 +514,10 @@ public final class QueryPlanner {
     }
 
     private boolean mayHaveBuckets(CutSelect cut) throws InterruptedException {
-        return cut.mayHaveBuckets() && cache.level().hasIfAvailable(FormatLevel.BUCKETS);
+        return cut.mayHaveBuckets()
+                && cache.level()
+                        .hasIfAvailable(
+                                cut.hasRanks() ? FormatLevel.SKETCHES : FormatLevel.BUCKETS);
     }
 
     private ParsedQuery<CutSelect> cut(AnalyzedSelect select, ScanAbility ability)
@@ -523,7 +526,9 @@ public final class QueryPlanner {
         if ((cut.query().filter(CutSelect::needsTextLevel).isPresent()
                         && !cache.level().hasIfAvailable(FormatLevel.TEXTS))
                 || (cut.query().filter(CutSelect::hasBuckets).isPresent()
-                        && !cache.level().hasIfAvailable(FormatLevel.BUCKETS))) {
+                        && !cache.level().hasIfAvailable(FormatLevel.BUCKETS))
+                || (cut.query().filter(CutSelect::needsSketchLevel).isPresent()
+                        && !cache.level().hasIfAvailable(FormatLevel.SKETCHES))) {
             cut = planner.cut(select, ScanAbility.WINDOWS);
         }
         boolean isTooNew =

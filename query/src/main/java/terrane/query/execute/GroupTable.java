@@ -26,7 +26,7 @@ final class GroupTable {
     private static final int SHRINKING = 4;
 
     /// Each reads all rows. For more passes it pays to sort these.
-    private static final int UNSORTED_PASSES_MAX = 16;
+    private static final int UNSORTED_PASSES_MAX = 8;
 
     private final DuckSession session;
     private final String name;
@@ -130,7 +130,7 @@ final class GroupTable {
             throw new TerraneException.Rejected(
                     ErrorCode.TOO_LARGE,
                     "the values of a group need more memory than there is; select a shorter time or"
-                        + " make the groups smaller",
+                            + " make the groups smaller",
                     e);
         }
     }

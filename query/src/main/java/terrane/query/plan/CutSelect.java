@@ -51,6 +51,13 @@ public record CutSelect(
                 .anyMatch(piece -> piece.request().hasTextFunctions() || piece.hasTopOfFields());
     }
 
+    /// See [terrane.core.FormatLevel#SKETCHES].
+    public boolean needsSketchLevel() {
+        return pieces.stream()
+                .map(Piece::request)
+                .anyMatch(request -> request.hasSketches() || request.hasWindowPercentiles());
+    }
+
     public boolean hasRanks() {
         return pieces.stream().anyMatch(piece -> piece.request().hasRanks());
     }

@@ -3,6 +3,7 @@ package terrane.wire.message;
 import terrane.core.bytes.ByteReader;
 import terrane.core.bytes.ByteWriter;
 import terrane.core.bytes.CoreTypeCodec;
+import terrane.core.scan.Percentile;
 import terrane.core.scan.PieceRequest;
 import terrane.core.scan.PieceRequest.Partial;
 import terrane.core.scan.PieceRequest.Shape;
@@ -151,14 +152,28 @@ final class PieceCodec {
         var frame = function.frame();
         function.type()
                 .encode(out.bool(frame.isByTime()).signed(frame.first()).signed(frame.last()));
+        function.percentile()
+                .ifPresent(each ->
+                        constant(out, each.method())
+                                .i64(Double.doubleToRawLongBits(each.fraction()))
+                                .string(each.decimal()));
     }
 
     private static Windows.Function function(ByteReader in) {
+        var kind = constant(in, Windows.Kind.values());
         return new Windows.Function(
-                constant(in, Windows.Kind.values()),
+                kind,
                 expression(in, 0),
                 new Windows.Frame(in.bool(), in.signed(), in.signed()),
-                ColumnType.decode(in));
+                ColumnType.decode(in),
+                kind == Windows.Kind.PERCENTILE ? Optional.of(percentile(in)) : Optional.empty());
+    }
+
+    private static Percentile percentile(ByteReader in) {
+        return new Percentile(
+                constant(in, Percentile.Method.values()),
+                Double.longBitsToDouble(in.i64()),
+                in.string());
     }
 
     private static Shape shape(ByteReader in, int tag) {

@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 import terrane.core.TerraneException;
 import terrane.core.bytes.ByteReader;
 import terrane.core.bytes.ByteWriter;
+import terrane.core.scan.Percentile;
 import terrane.core.scan.PieceRequest;
 import terrane.core.scan.RowExpr;
 import terrane.core.scan.ScanRequest;
@@ -32,7 +33,9 @@ class PieceCodecTest {
         assertThat(Arrays.toString(RowExpr.TextRelation.values()))
                 .startsWith("[EQUAL, LESS, GREATER, LIKE, HAS_TERM, LOWER_LIKE");
         assertThat(Arrays.toString(PieceRequest.Reduction.values()))
-                .startsWith("[COUNT, SUM, MIN, MAX, SPREAD, AT_MIN, AT_MAX, RANKS");
+                .startsWith(
+                        "[COUNT, SUM, MIN, MAX, SPREAD, AT_MIN, AT_MAX, RANKS, DISTINCT_SKETCH,"
+                            + " QUANTILE_SKETCH");
     }
 
     @Test
@@ -131,6 +134,32 @@ class PieceCodecTest {
         assertThat(Arrays.toString(Windows.Kind.values()))
                 .startsWith(
                         "[FIRST, LAST, FIRST_PRESENT, LAST_PRESENT, COUNT, SUM, MIN, MAX, SPREAD");
+    }
+
+    @Test
+    void bytesOfPercentilesOfWindowsNeverChange() {
+        var rows = new ScanRequest(List.of(1), new TimeRange(0, 9), List.of(), 1);
+        var median =
+                Windows.Function.of(
+                        new Percentile(Percentile.Method.DISCRETE, 0.5, "0.5"),
+                        new RowExpr.Stored(3),
+                        new Windows.Frame(false, -5, 0));
+        var piece =
+                new PieceRequest(rows, List.of(), new PieceRequest.Shape.Filtered())
+                        .withWindows(new Windows(List.of(1), List.of(), List.of(median), true));
+        var some =
+                (RegionRequest.Compute) new RandomMessages(1).message(RegionRequest.Compute.class);
+        var request =
+                new RegionRequest.Compute(
+                        some.region(), some.epoch(), some.leader(), List.of(piece));
+        var out = new ByteWriter();
+        MessageCodec.encode(out, request);
+
+        assertThat(HexFormat.of().formatHex(out.toBytes()))
+                .endsWith("05010100010904030009000d03000000000000e03f03302e350103");
+        assertThat(MessageCodec.decode(new ByteReader(out.toBytes()))).isEqualTo(request);
+        assertThat(Arrays.toString(Percentile.Method.values()))
+                .startsWith("[CONTINUOUS, FLOAT, CENTERED, DISCRETE");
     }
 
     @Test

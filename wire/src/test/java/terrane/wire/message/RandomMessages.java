@@ -139,7 +139,9 @@ final class RandomMessages {
     private Object constant(Class<?> type) {
         var constants =
                 Stream.of(type.getEnumConstants())
-                        .filter(each -> !each.equals(PieceRequest.Reduction.RANKS))
+                        .filter(each ->
+                                !(each instanceof PieceRequest.Reduction reduction)
+                                        || reduction.compareTo(PieceRequest.Reduction.RANKS) < 0)
                         .filter(each -> !each.equals(RowExpr.TextRelation.LOWER_LIKE))
                         .toList();
         return constants.get(below(constants.size()));

@@ -53,7 +53,8 @@ public record PieceLimits(
 
     /// What a region is asked.
     PieceRequest apply(CutSelect.Piece piece) {
-        var request = limitsBuckets ? piece.request().refusable() : piece.request();
+        var request =
+                limitsBuckets && mayRefuse(piece) ? piece.request().refusable() : piece.request();
         if (limitsLastRows
                 && request.windows().isEmpty()
                 && LastRowPiece.of(request, piece.table().schema()).isPresent()) {
@@ -62,6 +63,18 @@ public record PieceLimits(
         return limitsGroups && request.shape() instanceof Shape.Grouped
                 ? limited(request, TAG_GROUPS_MAX)
                 : request;
+    }
+
+    /// Regions refuse percentiles long before they must, so only if buckets will do.
+    private static boolean mayRefuse(CutSelect.Piece piece) {
+        var request = piece.request();
+        if (!request.hasRanks()) {
+            return true;
+        }
+        var schema = piece.table().schema();
+        return piece.table().keepsTogether(request.bucketTags(schema)::contains)
+                && schema.fields().stream()
+                        .noneMatch(field -> request.rows().columnIds().contains(field.id()));
     }
 
     private static PieceRequest limited(PieceRequest request, long limit) {

@@ -13,6 +13,8 @@ import terrane.query.plan.OtherQueryException;
 import terrane.query.sql.cut.relation.CountedQuantiles;
 import terrane.query.sql.cut.relation.CutScope;
 import terrane.query.sql.cut.relation.FlatRelation;
+import terrane.query.sql.cut.relation.ScanAbility;
+import terrane.query.sql.cut.relation.SketchCall;
 import terrane.query.sql.cut.relation.Trees;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.Expr.Kind;
@@ -88,7 +90,47 @@ final class AggregateCut {
         unless(
                 !source.isFilled() || Trees.parts(written).noneMatch(source::isMerged),
                 "it aggregates a column of both sides of an outer join");
-        return Optional.of(new Division(written, call).combined());
+        var division = new Division(written, call);
+        return Optional.of(division.combined(division.sql()));
+    }
+
+    /// @return what takes the place of a call; empty if the scan does not fill its sketch
+    Optional<Expr> cut(SketchCall sketch) {
+        var value = source.resolve(sketch.value());
+        // A sketch of tags needs only one row of each series.
+        if (!scope.ability().has(ScanAbility.TEXTS)
+                || source.isFilled()
+                || (sketch.countsDistinct() && keys.hasOnlyTags(value))) {
+            return Optional.empty();
+        }
+        var call = source.resolve(sketch.aggregate());
+        call.operands().forEach(scope::checkPure);
+        return builder.attempt(
+                        () ->
+                                sketch.countsDistinct()
+                                        ? printable(value)
+                                        : builder.build(value, ScanType.DOUBLE),
+                        _ -> {})
+                .map(operand -> new Division(sketch.aggregate(), call).sketch(sketch, operand));
+    }
+
+    /// A value whose text is the same in the scan and in DuckDB.
+    private RowExpr printable(Expr value) {
+        var text = relation.stored(value).filter(column -> column.type().equals(ColumnType.STRING));
+        unless(
+                text.isPresent() || builder.sqlType(value).isInteger(),
+                "hll needs the texts of DuckDB");
+        return text.isPresent() ? new RowExpr.Stored(text.get().id()) : builder.build(value);
+    }
+
+    /// @return the number of its first column
+    private int add(Partial partial, List<ColumnType> columns) {
+        return firstColumns.computeIfAbsent(
+                partial,
+                _ -> {
+                    types.addAll(columns);
+                    return types.size() - columns.size();
+                });
     }
 
     /// Not `max(x, 3)`, which lists repeated values. Any value of a field would make that a key.
@@ -151,14 +193,26 @@ final class AggregateCut {
             condition.filter(_ -> filter.isEmpty()).ifPresent(keys::require);
         }
 
-        Expr combined() {
+        Expr sketch(SketchCall sketch, RowExpr value) {
+            var operands = Stream.of(filter.orElse(new RowExpr.WholeValue(1)), value);
+            var partial =
+                    new Partial(
+                            sketch.countsDistinct()
+                                    ? Reduction.DISTINCT_SKETCH
+                                    : Reduction.QUANTILE_SKETCH,
+                            Stream.concat(operands, sketch.constants().stream()).toList());
+            return combined(
+                    sketch.merged(CutSelect.partName(add(partial, List.of(ColumnType.STRING)))));
+        }
+
+        Expr combined(String sql) {
             // With numbers from 0, the binder knows the text from similar calls.
             var names = new ArrayList<String>();
             var combined =
                     scope.binder()
                             .parse(
                                     PART_NAME
-                                            .matcher(sql())
+                                            .matcher(sql)
                                             .replaceAll(name -> {
                                                 names.add(name.group());
                                                 return CutSelect.partName(names.size() - 1);
@@ -297,15 +351,10 @@ final class AggregateCut {
                                     Operation.IF.of(
                                             each, first, new RowExpr.NullValue(isFirstReal)))
                             .orElse(first);
-            var partial =
+            return add(
                     new Partial(
-                            reduction, Stream.concat(Stream.of(counted), more.stream()).toList());
-            return firstColumns.computeIfAbsent(
-                    partial,
-                    _ -> {
-                        types.addAll(columns);
-                        return types.size() - columns.size();
-                    });
+                            reduction, Stream.concat(Stream.of(counted), more.stream()).toList()),
+                    columns);
         }
 
         private String partial(Reduction reduction, RowExpr value, ScanType type) {

@@ -6,6 +6,7 @@ import terrane.core.table.Column;
 import terrane.query.plan.CutSelect;
 import terrane.query.sql.cut.relation.CutScope;
 import terrane.query.sql.cut.relation.SizeGuess;
+import terrane.query.sql.cut.relation.SketchCall;
 import terrane.query.sql.cut.relation.Trees;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.Expr.Kind;
@@ -147,6 +148,11 @@ final class GroupingCut {
 
     /// A macro or a subquery could hide an aggregate of these rows, so they must be pure too.
     private void cutAggregates(Expr part) {
+        var sketch = SketchCall.of(part, scope.binder()).flatMap(aggregates::cut);
+        if (sketch.isPresent()) {
+            changes.add(() -> part.become(sketch.get()));
+            return;
+        }
         var call = Trees.isAggregate(part, scope.functions()) ? Optional.of(part) : asFirst(part);
         if (call.isPresent()) {
             aggregates

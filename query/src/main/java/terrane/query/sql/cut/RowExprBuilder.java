@@ -100,13 +100,21 @@ final class RowExprBuilder {
         var operands = new ArrayList<SqlType>();
         var shape =
                 expression.shape(operand -> {
-                    if (operand.is(Kind.CONSTANT) && !expression.is(Kind.CAST)) {
+                    if ((operand.is(Kind.CONSTANT) && !expression.is(Kind.CAST))
+                            || isFraction(operand, expression)) {
                         return Trees.copy(operand);
                     }
                     operands.add(operand.is(Kind.CONSTANT) ? SqlType.TEXT : sqlType(operand));
                     return Expr.column(List.of("a" + (operands.size() - 1)));
                 });
         return scope.binder().type(shape, operands);
+    }
+
+    /// DuckDB takes no column for it.
+    private static boolean isFraction(Expr operand, Expr call) {
+        return call.function().contains("quantile")
+                && !operand.has(Kind.COLUMN_REF)
+                && !operand.has(Kind.SUBQUERY);
     }
 
     ScanType type(Expr expression) {

@@ -10,8 +10,10 @@ import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.query.plan.OtherQueryException;
 import terrane.query.sql.analyze.SqlType;
+import terrane.query.sql.cut.relation.CountedQuantiles;
 import terrane.query.sql.cut.relation.CutScope;
 import terrane.query.sql.cut.relation.FlatRelation;
+import terrane.query.sql.cut.relation.ScanAbility;
 import terrane.query.sql.cut.relation.Trees;
 import terrane.query.sql.tree.Expr;
 
@@ -259,8 +261,39 @@ final class WindowCalls {
                 case "var_pop:1" -> variance(0);
                 case "stddev:1", "stddev_samp:1" -> "sqrt(%s)".formatted(variance(1));
                 case "stddev_pop:1" -> "sqrt(%s)".formatted(variance(0));
+                case "median:1" -> quantile(call.argument(0), Expr.ofNumber("0.5"));
+                case "quantile_cont:2", "quantile_disc:2", "quantile:2", "approx_quantile:2" ->
+                        quantile(call.argument(0), call.argument(1));
+                case "quantile_cont:1", "quantile_disc:1" ->
+                        quantile(withinGroup(), call.argument(0));
                 default -> throw new OtherQueryException(call.function() + " needs all rows");
             };
+        }
+
+        private Expr withinGroup() {
+            var orders = call.node().path("order_bys").path("orders");
+            unless(
+                    orders.size() == 1 && !Trees.isDescending(orders.path(0)),
+                    call.function() + " needs all rows in order");
+            return Expr.of(orders.path(0).path("expression"));
+        }
+
+        private String quantile(Expr value, Expr fraction) {
+            var quantiles =
+                    CountedQuantiles.of(
+                                    call.function(),
+                                    builder.sqlType(value),
+                                    fraction,
+                                    builder.sqlType(fraction),
+                                    scope.binder())
+                            .filter(_ -> scope.ability().has(ScanAbility.TEXTS))
+                            .filter(_ -> !call.isOrdered() || call.arguments().size() == 1)
+                            .orElseThrow(() ->
+                                    new OtherQueryException(call.function() + " needs all rows"));
+            var real = quantiles.counted(builder.build(value, ScanType.DOUBLE));
+            var counted = filter().map(each -> only(each, real, true)).orElse(real);
+            var frame = frames.ascending(frames.written());
+            return quantiles.sql(each -> add(Windows.Function.of(each, counted, frame)));
         }
 
         private String count() {

@@ -1,6 +1,7 @@
 package terrane.query.sql.cut.relation;
 
 import terrane.core.Quoting;
+import terrane.core.scan.Percentile;
 import terrane.core.scan.RowExpr;
 import terrane.core.scan.RowExpr.Operation;
 import terrane.duckdb.function.PartialFunctions;
@@ -12,6 +13,7 @@ import terrane.query.sql.tree.Expr;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /// Computes percentiles from rows that each have a value, and how often it occurs.
@@ -99,34 +101,55 @@ public record CountedQuantiles(
         return all("string_agg(%s, ',')".formatted(buckets), RankFunctions.SUFFIX);
     }
 
-    private String all(String counts, String function) {
-        String all =
-                fractions.stream()
-                        .map(each -> one(counts, function, each))
-                        .collect(Collectors.joining(", "));
-        return isList ? "CASE WHEN %s IS NOT NULL THEN [%s] END".formatted(counts, all) : all;
+    private String all(String counts, String suffix) {
+        return sql(
+                _ -> counts,
+                each ->
+                        "%s(%s, '%s'::DOUBLE%s)"
+                                .formatted(
+                                        PartialFunctions.name(each.method(), suffix),
+                                        counts,
+                                        each.fraction(),
+                                        discrete.isEmpty()
+                                                ? ""
+                                                : ", " + Quoting.text(each.decimal())));
     }
 
-    private String one(String counts, String function, Fraction fraction) {
-        String arguments = "%s, '%s'::DOUBLE".formatted(counts, fraction.value());
-        if (centered.isPresent()) {
-            // The greatest integers are too large as doubles.
-            return (centered.get().name().equals("BIGINT")
-                            ? "CASE WHEN %1$s >= 2 ^ 63 THEN 9223372036854775807 ELSE %1$s::%2$s"
-                                    + " END"
-                            : "CAST(%s AS %s)")
-                    .formatted(
-                            "__centered_%s(%s)".formatted(function, arguments),
-                            centered.get().name());
+    /// The same over columns that have each percentile as a double.
+    public String sql(Function<Percentile, String> columns) {
+        return sql(columns, columns);
+    }
+
+    /// @param present is null if there are no values
+    private String sql(Function<Percentile, String> present, Function<Percentile, String> reals) {
+        var percentiles = fractions.stream().map(this::percentile).toList();
+        String all =
+                percentiles.stream().map(reals).map(this::typed).collect(Collectors.joining(", "));
+        return isList
+                ? "CASE WHEN %s IS NOT NULL THEN [%s] END"
+                        .formatted(present.apply(percentiles.getFirst()), all)
+                : all;
+    }
+
+    private Percentile percentile(Fraction fraction) {
+        if (discrete.isPresent()) {
+            return new Percentile(Percentile.Method.DISCRETE, fraction.value(), fraction.decimal());
         }
-        return discrete.isEmpty()
-                ? (isFloat ? "CAST(__float_%s(%s) AS FLOAT)" : "__%s(%s)")
-                        .formatted(function, arguments)
-                : "CAST(__discrete_%s(%s, %s) AS %s)"
-                        .formatted(
-                                function,
-                                arguments,
-                                Quoting.text(fraction.decimal()),
-                                discrete.get().name());
+        var exact = isFloat ? Percentile.Method.FLOAT : Percentile.Method.CONTINUOUS;
+        return new Percentile(
+                centered.isPresent() ? Percentile.Method.CENTERED : exact, fraction.value(), "");
+    }
+
+    private String typed(String real) {
+        if (centered.filter(type -> type.name().equals("BIGINT")).isPresent()) {
+            // The greatest integers are too large as doubles.
+            return "CASE WHEN %1$s >= 2 ^ 63 THEN 9223372036854775807 ELSE %1$s::BIGINT END"
+                    .formatted(real);
+        }
+        return centered.or(() -> discrete)
+                .map(SqlType::name)
+                .or(() -> Optional.of("FLOAT").filter(_ -> isFloat))
+                .map(type -> "CAST(%s AS %s)".formatted(real, type))
+                .orElse(real);
     }
 }

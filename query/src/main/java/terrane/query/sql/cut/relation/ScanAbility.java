@@ -8,8 +8,8 @@ public enum ScanAbility {
     /// Window functions, labels, percentiles, and the ties of ranks.
     WINDOWS,
 
-    /// Texts in lower case, their lengths, the first rows for each value of a field, and windows by
-    /// buckets of time.
+    /// Texts in lower case, their lengths, the first rows for each value of a field, windows by
+    /// buckets of time, percentiles of windows, and sketches.
     TEXTS,
     /// What stands above the last rows of many partitions. Tried once a piece has had too many.
     LAST_ROWS,
