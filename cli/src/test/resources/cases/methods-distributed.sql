@@ -73,3 +73,28 @@ SELECT ts - INTERVAL '1 day', date_format(ts, '%T%.9f') FROM t WHERE v IN (2, 4)
 methods: DISTRIBUTED
 | 2025-03-29T00:59:59.999999999Z | 01:59:59.999999999 |
 | 2025-03-29T02:00:00Z | 03:00:00.000000000 |
+
+-- A constant is no key.
+SELECT 'none', count(*) FROM t WHERE v > 99 GROUP BY ALL;
+methods: DISTRIBUTED
+| none | 0 |
+
+-- Arrow would change these on their way to the frontend.
+SELECT max(v::TINYINT::BIT)::STRING FROM t;
+| 00010000 |
+
+SELECT max(to_hours(v * 1000000))::STRING FROM t;
+| 16000000:00:00 |
+
+CREATE VIEW late AS SELECT * FROM t WHERE v > 1;
+
+WITH means AS (SELECT g, round(geomean(v), 6) AS mean, wavg(d, v) AS w FROM late GROUP BY g)
+SELECT g, mean FROM means WHERE w > (SELECT min(w) FROM means);
+methods: DISTRIBUTED
+| y | 8.0 |
+
+-- Without a column or an aggregate, it does not group.
+SELECT 1 FROM t WHERE v > 2 GROUP BY ALL;
+| 1 |
+| 1 |
+| 1 |

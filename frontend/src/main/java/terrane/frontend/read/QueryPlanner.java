@@ -289,12 +289,16 @@ public final class QueryPlanner {
         if (!analyzed.readsOnlyTables()) {
             var _ = notOnDatanodes(NOT_ONLY_TABLES, excluded);
         }
-        var plan = planner.plan(analyzed);
+        boolean mayRewrite = !DIRECT_SCAN_OFF.equals(excluded.get(Method.PUSHDOWN));
+        var plan = planner.plan(mayRewrite ? planner.withoutUnusedColumns(analyzed) : analyzed);
         var remote = onDatanodes(plan, excluded);
         // Several datanodes can share the work of DISTINCT ON, but not that of every window.
-        if (remote.filter(QueryPlan.Distributed.class::isInstance).isEmpty()
-                && !DIRECT_SCAN_OFF.equals(excluded.get(Method.PUSHDOWN))) {
-            plan = planner.plan(planner.limits().withoutDistinctOn(analyzed));
+        var numbered =
+                mayRewrite && remote.filter(QueryPlan.Distributed.class::isInstance).isEmpty()
+                        ? planner.limits().withoutDistinctOn(analyzed)
+                        : analyzed;
+        if (!numbered.equals(analyzed)) {
+            plan = planner.plan(planner.withoutUnusedColumns(numbered));
             remote = remote.isPresent() ? onDatanodes(plan, excluded) : remote;
         }
         if (remote.isPresent()) {
@@ -624,7 +628,7 @@ public final class QueryPlanner {
         if (excluded.containsKey(Method.DISTRIBUTED)) {
             return Optional.empty();
         }
-        if (leaders.size() > 1 || !select.isReadOnce()) {
+        if (leaders.size() > 1) {
             excluded.put(Method.DISTRIBUTED, "it reads several tables, or one several times");
             return Optional.empty();
         }

@@ -94,7 +94,20 @@ final class FetchedRows {
 
     /// Within a step: makes the relation a table. Nothing else may be called afterwards.
     void store() throws SQLException, IOException {
-        session.execute("CREATE TEMP TABLE %s AS %s".formatted(relation, select()));
+        session.execute("CREATE TEMP TABLE %s AS %s".formatted(relation, select(items(true))));
+        discard();
+    }
+
+    /// The same for a table that exists, and has the columns of the parts instead of any items.
+    boolean insert() throws SQLException, IOException {
+        if (rowCount > 0) {
+            session.execute("INSERT INTO temp.main.%s %s".formatted(relation, select("*")));
+        }
+        discard();
+        return true;
+    }
+
+    private void discard() throws IOException {
         for (var spool : spools.values()) {
             spool.discard();
         }
@@ -107,11 +120,11 @@ final class FetchedRows {
         String estimate = " UNION ALL " + StreamEstimate.branch(items(false), rowCount);
         session.execute(
                 "CREATE TEMP VIEW %s AS %s%s"
-                        .formatted(relation, select(), needsEstimate ? estimate : ""));
+                        .formatted(relation, select(items(true)), needsEstimate ? estimate : ""));
     }
 
     /// A query that can run once. DuckDB gives each stream only one thread, so there are several.
-    private String select() throws SQLException, IOException {
+    private String select(String columns) throws SQLException, IOException {
         var selects = new ArrayList<String>();
         for (var spool : spools.values()) {
             for (var reader : spool.read(session.threadCount())) {
@@ -120,7 +133,7 @@ final class FetchedRows {
                 session.<AutoCloseable>keep(stream::release); // unless DuckDB has taken it
                 String view = relation + "_" + selects.size();
                 session.connection().registerArrowStream(view, stream);
-                selects.add("SELECT %s FROM %s".formatted(items(true), view));
+                selects.add("SELECT %s FROM %s".formatted(columns, view));
             }
         }
         return selects.isEmpty()

@@ -26,6 +26,7 @@ import java.io.UncheckedIOException;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -87,18 +88,14 @@ public final class SelectExecutor {
     /// Adds rows to a relation that exists.
     private static void add(DuckSession session, String relation, ChunkStream chunks)
             throws InterruptedException {
-        int views = 0;
+        var rows = new FetchedRows(session, relation, List.of());
         for (var chunk = chunks.next(); chunk.isPresent(); chunk = chunks.next()) {
-            var rows = chunk.get();
             session.checkTime();
-            if (rows.rowCount() > 0) {
-                String view = relation + "_" + views++;
-                session.run(() -> {
-                    ArrowLoad.insert(session, relation, view, rows.arrow());
-                    return true;
-                });
+            if (chunk.get().rowCount() > 0) {
+                rows.add(chunk.get());
             }
         }
+        var _ = session.run(rows::insert);
     }
 
     /// Within a step, after [#makeEmpty]: makes the relation for the results of the datanodes, and

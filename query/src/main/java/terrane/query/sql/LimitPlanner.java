@@ -74,8 +74,7 @@ public final class LimitPlanner {
                 .orElse(select);
     }
 
-    private static boolean haveSameColumns(
-            QueryNode written, QueryNode other, QueryDescriber describer) {
+    static boolean haveSameColumns(QueryNode written, QueryNode other, QueryDescriber describer) {
         var columns = describer.columns(written);
         return !columns.isEmpty() && columns.equals(describer.columns(other));
     }

@@ -25,11 +25,13 @@ import terrane.query.sql.analyze.QueryAnalyzer;
 import terrane.query.sql.analyze.TableReference;
 import terrane.query.sql.cut.SelectCutter;
 import terrane.query.sql.cut.relation.ScanAbility;
+import terrane.query.sql.cut.subquery.NarrowScans;
 import terrane.query.sql.cut.time.BucketFinder;
 import terrane.query.sql.dialect.QuerySyntax;
 import terrane.query.sql.dialect.SessionVariables;
+import terrane.query.sql.distribute.CommonTableInlining;
 import terrane.query.sql.distribute.DistributedSelect;
-import terrane.query.sql.distribute.SelectDistributor;
+import terrane.query.sql.distribute.StatementDistributor;
 import terrane.query.sql.expand.LogicalScan;
 import terrane.query.sql.expand.NumbersTable;
 import terrane.query.sql.expand.ViewExpansion;
@@ -45,7 +47,6 @@ import terrane.query.sql.system.SystemCatalog;
 import terrane.query.sql.tree.FunctionKinds;
 import terrane.query.sql.tree.KnownTrees;
 import terrane.query.sql.tree.QueryNode;
-import terrane.query.sql.tree.SqlAst;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
@@ -152,7 +153,7 @@ public final class SelectPlanner {
             // A query with parameters is only described, and planned again with their values.
             if (analysis.untyped().isPresent() && !QueryNode.hasParameters(tree)) {
                 var plan = print(session, select);
-                session.run(() -> resultColumns(session, plan)); // DuckDB says what is wrong
+                session.run(() -> check(session, plan)); // DuckDB says what is wrong
                 throw untyped(binder.heading(analysis.untyped().get()));
             }
             return select;
@@ -197,17 +198,18 @@ public final class SelectPlanner {
 
     /// Divides a SELECT between the datanodes that have its rows and the frontend.
     ///
-    /// @param plan reads one table, once
+    /// @param plan has one scan
     public ParsedQuery<DistributedSelect> distribute(SelectPlan plan) throws InterruptedException {
-        var table = plan.scans().getFirst().table();
         try (var session = database.session(database.clock().nanosAfter(TIMEOUT))) {
-            var tree = SqlAst.parse(session, plan.sql());
-            var columns = session.run(() -> resultColumns(session, plan));
-            var query =
-                    new SelectDistributor(tree, table, columns, functions(session))
-                            .distribute(plan.sql(), part -> SqlAst.print(session, part));
-            session.run(() -> SelectExecutor.bind(session, query));
-            return new ParsedQuery<>(Optional.of(query), "");
+            var distributor =
+                    new StatementDistributor(
+                            plan.scans().getFirst(),
+                            session,
+                            new Binder(session, functions(session), answers),
+                            new QueryDescriber(session, trees, plan.scans()));
+            return new ParsedQuery<>(Optional.of(distributor.distribute(plan.sql())), "");
+        } catch (Binder.Interrupted e) {
+            throw e.original();
         } catch (OtherQueryException e) {
             return new ParsedQuery<>(Optional.empty(), e.reason());
         } catch (TerraneException.Rejected e) {
@@ -274,6 +276,28 @@ public final class SelectPlanner {
         }
     }
 
+    /// The SELECT after [NarrowScans]. One with a mistake stays, so that the error speaks of what
+    /// was written.
+    public AnalyzedSelect withoutUnusedColumns(AnalyzedSelect select) throws InterruptedException {
+        if (!select.readsOnlyTables() || !NarrowScans.isPossible(select.root())) {
+            return select;
+        }
+        var scans = new LinkedHashMap<String, TableScan>();
+        select.scans().forEach(scan -> scans.put(scan.relation(), scan));
+        return bind(
+                select.scans(),
+                (binder, describer) -> {
+                    var root = select.root().copy();
+                    CommonTableInlining.apply(
+                            root, binder.functions(), query -> describer.columns(query.copy()));
+                    var narrow = NarrowScans.of(root, scans, binder);
+                    return !narrow.equals(select.scans())
+                                    && LimitPlanner.haveSameColumns(select.root(), root, describer)
+                            ? select.with(root, narrow)
+                            : select;
+                });
+    }
+
     public LimitPlanner limits() {
         return new LimitPlanner(this, database.clock());
     }
@@ -332,17 +356,10 @@ public final class SelectPlanner {
     }
 
     /// Within a step: also makes the relations, empty.
-    private static List<String> resultColumns(DuckSession session, SelectPlan plan)
-            throws SQLException {
+    private static boolean check(DuckSession session, SelectPlan plan) throws SQLException {
         SelectExecutor.makeEmpty(session, plan);
-        try (var statement = session.connection().prepareStatement(plan.sql())) {
-            var columns = statement.getMetaData();
-            var names = new ArrayList<String>();
-            for (int i = 1; i <= columns.getColumnCount(); i++) {
-                names.add(columns.getColumnName(i));
-            }
-            return names;
-        }
+        session.connection().prepareStatement(plan.sql()).close();
+        return true;
     }
 
     private QueryAnalyzer walk(JsonNode tree, String schema, TableLookup tables) {

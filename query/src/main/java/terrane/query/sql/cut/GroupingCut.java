@@ -69,6 +69,14 @@ final class GroupingCut {
         unless(
                 select.items().stream().noneMatch(item -> item.has(Kind.STAR)),
                 "it selects columns by a star");
+        unless(
+                !select.isGroupedByAll()
+                        || select.items().stream()
+                                .flatMap(Trees::parts)
+                                .anyMatch(part ->
+                                        Trees.isName(part)
+                                                || Trees.isAggregate(part, scope.functions())),
+                "GROUP BY ALL of constants keeps all rows");
         var relation = source.relation();
         var filter = new ScanFilter(relation, source.conditions(), scope, builder);
         filter.others().forEach(keys::require);

@@ -55,7 +55,11 @@ public final class GroupResults {
         return "__part_" + index;
     }
 
-    /// Copies of some expressions, each with the name of its place.
+    static boolean isOwn(String column) {
+return column.matches("__(group|part)_\\d+");
+}
+
+/// Copies of some expressions, each with the name of its place.
     public static List<Expr> named(List<JsonNode> values, IntFunction<String> name) {
         return IntStream.range(0, values.size())
                 .mapToObj(i ->

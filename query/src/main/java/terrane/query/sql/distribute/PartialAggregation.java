@@ -49,7 +49,28 @@ final class PartialAggregation {
                     "min_by",
                     "arg_max_null",
                     "arg_min_null",
-                    "approx_count_distinct");
+                    "approx_count_distinct",
+                    "any_value",
+                    "skewness",
+                    "kurtosis",
+                    "kurtosis_pop",
+                    "sem",
+                    "fsum",
+                    "kahan_sum",
+                    "sumkahan",
+                    "favg",
+                    "corr",
+                    "covar_pop",
+                    "covar_samp",
+                    "regr_avgx",
+                    "regr_avgy",
+                    "regr_count",
+                    "regr_intercept",
+                    "regr_r2",
+                    "regr_slope",
+                    "regr_sxx",
+                    "regr_sxy",
+                    "regr_syy");
 
     private final ObjectNode select;
     private final List<JsonNode> groups;

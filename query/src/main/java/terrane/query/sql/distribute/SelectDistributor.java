@@ -5,14 +5,14 @@ import static terrane.query.plan.OtherQueryException.unless;
 import terrane.core.Quoting;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
-import terrane.core.table.Table;
 import terrane.query.sql.analyze.PredicatePushdown;
-import terrane.query.sql.analyze.TableReference;
+import terrane.query.sql.cut.relation.FlatRelation;
+import terrane.query.sql.cut.relation.Trees;
 import terrane.query.sql.narrow.ConstantEvaluator;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.FunctionKinds;
+import terrane.query.sql.tree.QueryNode;
 import terrane.query.sql.tree.SelectNames;
-import terrane.query.sql.tree.SqlNodes;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -30,41 +31,34 @@ import java.util.stream.IntStream;
 /// If each group of rows lies in one region, each datanode runs the whole SELECT, and the frontend
 /// only sorts, limits and removes duplicates again. Otherwise [PartialAggregation] divides the
 /// aggregates.
-public final class SelectDistributor {
+final class SelectDistributor {
     /// Expressions that read more than the row, or cannot be moved to another statement.
     private static final Set<String> REFUSED =
             Set.of("SUBQUERY", "PARAMETER", "POSITIONAL_REFERENCE");
 
-    private final ObjectNode tree;
     private final ObjectNode select;
-    private final Table table;
+    private final FlatRelation relation;
     private final List<String> resultColumns;
     private final FunctionKinds functions;
     private final SelectNames names;
 
-    /// Turns a tree into SQL.
-    public interface Printer {
-        String print(JsonNode tree) throws InterruptedException;
-    }
-
-    /// @param tree of a SELECT that reads the table once; is changed
+    /// @param select without positions in the text; is changed
+    /// @param relation all that it reads
     /// @param resultColumns the names of the columns of its result
-    public SelectDistributor(
-            ObjectNode tree, Table table, List<String> resultColumns, FunctionKinds functions) {
-        SqlNodes.removePositions(tree);
-        this.tree = tree;
-        this.select = (ObjectNode) tree.path("statements").path(0).path("node");
-        this.table = table;
+    SelectDistributor(
+            QueryNode select,
+            FlatRelation relation,
+            List<String> resultColumns,
+            FunctionKinds functions) {
+        this.select = select.node();
+        this.relation = relation;
         this.resultColumns = resultColumns;
         this.functions = functions;
-        this.names =
-                new SelectNames(
-                        select, table.schema().columns().stream().map(Column::name).toList());
+        this.names = new SelectNames(select.node(), relation.columns().keySet());
     }
 
-    /// @param sql of the tree
     /// @throws terrane.query.plan.OtherQueryException if the frontend must see all rows
-    public DistributedSelect distribute(String sql, Printer printer) throws InterruptedException {
+    DistributedSelect distribute(Function<QueryNode, String> printer) {
         boolean isAggregated =
                 select.has("having")
                         || select.has("group_expressions")
@@ -79,20 +73,41 @@ public final class SelectDistributor {
         Samples.distribute(select, keepsRows);
         var groups = isAggregated ? names.groups(select, functions) : List.<JsonNode>of();
         if ((!isAggregated || isWithinRegion(groups)) && hasOnlyLocalWindows(select)) {
-            return whole(sql, printer);
+            return whole(printer);
         }
         unless(isAggregated, "a window or DISTINCT ON needs rows of several datanodes");
         var aggregation = new PartialAggregation(select, names, functions, groups, resultColumns);
         var onDatanodes = aggregation.onDatanodes();
         var onFrontend = aggregation.onFrontend();
         return new DistributedSelect(
-                printer.print(with(onDatanodes)), Optional.of(printer.print(with(onFrontend))));
+                printer.apply(QueryNode.of(onDatanodes)),
+                Optional.of(printer.apply(QueryNode.of(onFrontend))));
     }
 
-    private ObjectNode with(ObjectNode node) {
-        var copy = tree.deepCopy();
-        ((ObjectNode) copy.path("statements").path(0)).set("node", node);
-        return copy;
+    /// Whether the frontend would group by a field or the exact time again, and so perhaps get
+    /// nearly all rows.
+    boolean mayKeepMostRows() {
+        var query = QueryNode.of(select);
+        var keys = new ArrayList<>(names.groups(select, functions));
+        if (!Trees.isAggregating(query, functions)
+                && Trees.modifier(query, "DISTINCT_MODIFIER")
+                        .filter(each -> !each.has("distinct_on_targets"))
+                        .isPresent()) {
+            select.path("select_list").forEach(keys::add);
+        }
+        return !isWithinRegion(keys)
+                && keys.stream()
+                        .map(key -> relation.resolve(Expr.of(key), query))
+                        .anyMatch(this::mayBeUnique);
+    }
+
+    private boolean mayBeUnique(Expr key) {
+        return key.has(Expr.Kind.STAR)
+                || relation.stored(key)
+                        .filter(column -> column.semantic() == Column.Semantic.TIMESTAMP)
+                        .isPresent()
+                || relation.storedIn(key).stream()
+                        .anyMatch(column -> column.semantic() == Column.Semantic.FIELD);
     }
 
     private static boolean hasWindow(JsonNode node) {
@@ -102,13 +117,6 @@ public final class SelectDistributor {
 
     /// @param keepsRows whether it has neither groups nor windows
     private void checkForm(boolean keepsRows) {
-        var from = select.path("from_table");
-        boolean isPlain =
-                select.path("type").asString("").equals("SELECT_NODE")
-                        && from.path("type").asString("").equals("BASE_TABLE")
-                        && select.path("cte_map").path("map").isEmpty();
-        unless(isPlain, "it has a subquery, a join or a UNION");
-        unless(!from.has("column_name_alias"), "it renames the columns of the table");
         int groups = select.path("group_expressions").size();
         var sets = select.path("group_sets");
         unless(sets.size() <= 1 && sets.path(0).size() == groups, "it groups rows in several ways");
@@ -119,7 +127,7 @@ public final class SelectDistributor {
                                 .valueStream()
                                 .noneMatch(each -> SelectNames.isA(each, "CONSTANT")),
                 "it groups by a position beside a star");
-        for (var field : select.properties()) {
+        for (var field : select.deepCopy().without("from_table").properties()) {
             check(
                     field.getValue(),
                     field.getKey().equals("where_clause"),
@@ -151,12 +159,19 @@ public final class SelectDistributor {
     private boolean isWithinRegion(List<JsonNode> expressions) {
         var found =
                 expressions.stream()
-                        .flatMap(expression -> names.column(expression).stream())
+                        .flatMap(expression ->
+                                names
+                                        .column(expression)
+                                        .map(relation.columns()::get)
+                                        .flatMap(relation::stored)
+                                        .stream())
                         .collect(Collectors.toSet());
-        return table.keepsTogether(column ->
-                found.contains(TableReference.lower(column.name()))
-                        // 0.0 and -0.0 are one group, but may lie in two regions
-                        && column.type().physical() != ColumnType.Physical.DOUBLE);
+        return relation.scan()
+                .table()
+                .keepsTogether(column ->
+                        found.contains(column)
+                                // 0.0 and -0.0 are one group, but may lie in two regions
+                                && column.type().physical() != ColumnType.Physical.DOUBLE);
     }
 
     private boolean hasOnlyLocalWindows(JsonNode node) {
@@ -186,9 +201,9 @@ public final class SelectDistributor {
         }
     }
 
-    private DistributedSelect whole(String sql, Printer printer) throws InterruptedException {
+    private DistributedSelect whole(Function<QueryNode, String> printer) {
         if (select.path("modifiers").isEmpty()) {
-            return new DistributedSelect(sql, Optional.empty());
+            return new DistributedSelect(printer.apply(QueryNode.of(select)), Optional.empty());
         }
         var last = new LastClauses();
         for (var modifier : select.path("modifiers")) {
@@ -222,7 +237,7 @@ public final class SelectDistributor {
                         .orElse("");
         return new DistributedSelect(
                 "SELECT * FROM (%s) AS r(%s)%s"
-                        .formatted(printer.print(with(inner)), columns, first),
+                        .formatted(printer.apply(QueryNode.of(inner)), columns, first),
                 Optional.of(onFrontend(last)));
     }
 

@@ -261,6 +261,13 @@ final class FunctionTable {
                                             + " $2::DOUBLE))))")),
                     new Row("string_agg:* group_concat:* listagg:*", TextRules::joined),
                     new Row("nth_value:2", ListRules::nthValue),
+                    // DuckDB's macros would hide these aggregates from the datanodes.
+                    new Row("geomean:1 geometric_mean:1", new Template("exp(avg(ln($1)))")),
+                    new Row(
+                            "weighted_avg:2 wavg:2",
+                            new Template(
+                                    "sum($1 * $2) / sum(CASE WHEN $1 IS NOT NULL THEN $2 ELSE 0"
+                                        + " END)")),
                     new Row("covar:*", renamed("covar_samp")),
                     new Row("std:*", renamed("stddev_pop")),
                     new Row("var:* var_sample:*", renamed("var_samp")),

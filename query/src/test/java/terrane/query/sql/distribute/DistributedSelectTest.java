@@ -26,16 +26,19 @@ import terrane.query.result.RowSink;
 import terrane.query.sql.Cluster;
 import terrane.query.sql.SelectPlanner;
 import terrane.query.sql.SelectTest;
+import terrane.query.sql.dialect.SessionVariables;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -74,6 +77,10 @@ class DistributedSelectTest {
             select host, host, n as host from cpu order by ts, cpu.host, n, dc limit 6
             select host, sum(n) over (partition by host) from cpu group by host, n
             select n, host from cpu where ts > now() - interval 1 hour
+            select h, median(n) from (select host as h, n from cpu where up) v group by v.h
+            select avg(m) from (select host, median(n) as m from cpu group by host)
+            select sum(n) from (select * from cpu order by load, ts limit 9)
+            select count(*) from (select distinct dc from cpu)
             """;
 
     /// The datanodes compute parts of the aggregates.
@@ -97,6 +104,14 @@ class DistributedSelectTest {
             select max(n) as n from cpu order by n
             select sum(n) as s, count(*) as s from cpu
             select dc from cpu group by dc
+            select 1, count(*) from cpu where n > 99 group by all
+            select round(geomean(n + 1), 6), wavg(load, n), round(skewness(n), 6) from cpu
+            select host, sum(m) from (select dc as host, n + 1 as m from cpu where up) group by 1
+            select c, count(*) from (select dc, count(*) as c from cpu group by dc) group by c
+            with a as (from cpu where n > 3), b as (select dc, avg(n) from a group by dc) from b
+            with a as (select dc, max(ts) as t from cpu group by dc) from a join a b on a.t < b.t
+            select i from range(60) r(i) where i not in (select max(n) from cpu group by dc)
+            select dc, count(*) from cpu group by dc union all select 'none', 0
             """;
 
     @TempDir private static Path folder;
@@ -266,10 +281,16 @@ class DistributedSelectTest {
     @ValueSource(
             strings = {
                 "select median(n) from cpu",
+                "select count(*) from (select distinct n from cpu)",
+                "select max(c) from (select count(*) as c from cpu group by n)",
                 "select count(distinct n) from cpu",
                 "select dc, count(distinct host) from cpu group by dc",
                 "select string_agg(dc, '' order by ts) from cpu",
-                "select geomean(n) from cpu",
+                "select sum(n) from (select n, now() as t from cpu) group by t",
+                "select (select max(n) from cpu where n < i) as m from range(3) r(i)",
+                "select max(d) from (select n - lag(n) over (order by ts) as d from cpu)",
+                "select median(n) from (select dc as host, n from cpu) group by host",
+                "with a as (select n from cpu) select count(*) from a, a b",
                 "select n, row_number() over (order by ts) from cpu",
                 "select distinct on (dc) dc, n from cpu order by dc, ts",
                 "select dc, sum(n) from cpu group by rollup (dc)",
@@ -285,6 +306,31 @@ class DistributedSelectTest {
         ParsedQuery<DistributedSelect> select = planner.distribute(plan(sql));
         assertThat(select.query()).isEmpty();
         assertThat(select.reason()).isNotEmpty();
+    }
+
+    @Test
+    void starsOfSubqueriesFetchOnlyColumnsThatAreNamed() throws Exception {
+        var counts =
+                Map.of(
+                        "select median(n) from (select * from cpu where up)", 2,
+                        "with a as (from cpu), b as (from a) select median(n) from b", 1,
+                        "select median(n) from (select distinct * from cpu)", 6,
+                        "select count(distinct c) from (select * from cpu) c", 6);
+        for (var each : counts.entrySet()) {
+            var select =
+                    planner.analyze(
+                            each.getKey(),
+                            TableName.SCHEMA,
+                            ZoneOffset.UTC,
+                            WHOLE_TABLE.tables(),
+                            new SessionVariables());
+            var narrow = planner.plan(planner.withoutUnusedColumns(select));
+
+            assertThat(narrow.scans().getFirst().spec().columnIds())
+                    .as(each.getKey())
+                    .hasSize(each.getValue());
+            assertThat(runWhole(narrow)).isEqualTo(runWhole(planner.plan(select)));
+        }
     }
 
     private static final List<String> KEYS =

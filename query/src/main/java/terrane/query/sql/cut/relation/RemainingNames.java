@@ -3,6 +3,7 @@ package terrane.query.sql.cut.relation;
 import terrane.core.scan.PieceRequest;
 import terrane.core.scan.ScanRequest;
 import terrane.query.plan.CutSelect;
+import terrane.query.plan.TableScan;
 import terrane.query.sql.analyze.TableReference;
 import terrane.query.sql.tree.QueryNode;
 import terrane.query.sql.tree.RelationNode;
@@ -74,15 +75,22 @@ public final class RemainingNames {
 
     /// The same piece without the columns that nothing names.
     public CutSelect.Piece narrow(CutSelect.Piece piece) {
-        var schema = piece.table().schema();
         var request = piece.request();
-        if (request.shape() instanceof PieceRequest.Shape.Grouped
-                || tables.stream()
-                        .filter(table -> table.path().getLast().equals(piece.relation()))
-                        .anyMatch(this::readsAllOf)) {
+        if (request.shape() instanceof PieceRequest.Shape.Grouped) {
             return piece;
         }
-        var rows = request.rows();
+        var scan = narrow(new TableScan(piece.table(), request.rows(), piece.relation()));
+        return piece.with(request.withRows(scan.spec()), piece.givens());
+    }
+
+    public TableScan narrow(TableScan scan) {
+        if (tables.stream()
+                .filter(table -> table.path().getLast().equals(scan.relation()))
+                .anyMatch(this::readsAllOf)) {
+            return scan;
+        }
+        var schema = scan.table().schema();
+        var rows = scan.spec();
         var ids =
                 rows.columnIds().stream()
                         .filter(id -> has(schema.column(id).orElseThrow().name()))
@@ -93,6 +101,6 @@ public final class RemainingNames {
                         rows.times(),
                         rows.predicates(),
                         rows.limit());
-        return piece.with(request.withRows(narrow), piece.givens());
+        return new TableScan(scan.table(), narrow, scan.relation());
     }
 }
