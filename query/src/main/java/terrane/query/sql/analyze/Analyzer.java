@@ -36,6 +36,7 @@ public final class Analyzer {
     private final Rewriter rewriter;
     private final UsingJoins usingJoins;
     private boolean hasEnum;
+    private boolean mayHaveLongIntervals;
 
     /// @param schema of tables without one in their name
     public Analyzer(Binder binder, TableLookup tables, String schema, Rewriter rewriter) {
@@ -57,6 +58,9 @@ public final class Analyzer {
                     .filter(field -> field.type().name().startsWith("ENUM"))
                     .forEach(field -> returnAsText(query, field, zone));
         }
+        if (mayHaveLongIntervals) {
+            returnWithDays(query, fields.get(), zone);
+        }
         if (analysis.isChanged()) {
             query.become(query); // rules may have put one node in several places
         }
@@ -69,6 +73,31 @@ public final class Analyzer {
         var text = Expr.column(List.of(field.name())).cast("VARCHAR");
         var rows = RelationNode.subquery(query.copy(), "__rows");
         site(NameScope.EMPTY, zone).replace(query, QueryNode.replacing(field.name(), text, rows));
+    }
+
+    /// A query around it would rename the second of two columns with one name.
+    private void returnWithDays(QueryNode query, List<Field> fields, ZoneId zone) {
+        var names =
+                fields.stream()
+                        .filter(field -> field.type().equals(SqlType.INTERVAL))
+                        .map(Field::name)
+                        .toList();
+        if (names.isEmpty()
+                || fields.stream()
+                                .map(field -> TableReference.lower(field.name()))
+                                .distinct()
+                                .count()
+                        < fields.size()) {
+            return;
+        }
+        var outer = QueryNode.allOf(RelationNode.subquery(query.copy(), "__rows"));
+        var replacements = outer.items().getFirst().node().putArray("replace_list");
+        names.forEach(name ->
+                replacements
+                        .addObject()
+                        .put("key", name)
+                        .set("value", LongIntervals.withDays(name, analysis.binder()).unnamed()));
+        site(NameScope.EMPTY, zone).replace(query, outer);
     }
 
     private Supplier<List<Field>> query(QueryNode query, NameScope outer, ZoneId outerZone) {
@@ -138,6 +167,7 @@ public final class Analyzer {
             }
             item(item, site.in(own), select.isRange());
             fields.add(items.field(item, own));
+            mayHaveLongIntervals |= LongIntervals.mayBeIn(item);
             item.alias().filter(_ -> !isKey).ifPresent(_ -> aliases.add(fields.getLast()));
         }
         var named = site.in(scope.withAliases(aliases.reversed()));
