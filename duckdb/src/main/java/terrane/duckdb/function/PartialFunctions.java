@@ -1,6 +1,7 @@
 package terrane.duckdb.function;
 
 import static org.duckdb.DuckDBColumnType.DOUBLE;
+import static org.duckdb.DuckDBColumnType.UBIGINT;
 import static org.duckdb.DuckDBColumnType.VARCHAR;
 
 import org.jspecify.annotations.Nullable;
@@ -9,14 +10,17 @@ import terrane.core.scan.Percentile;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.ToDoubleBiFunction;
 import java.util.stream.DoubleStream;
 
-/// Combines what regions have computed of a variance or a percentile. As in [SketchFunctions], a
-/// list goes as text.
+/// Combines what regions have computed of a variance, a mode or a percentile. As in
+/// [SketchFunctions], a list goes as text.
 public final class PartialFunctions {
     private static final int WHOLE_DIGITS_MAX = 18;
 
@@ -25,6 +29,7 @@ public final class PartialFunctions {
     static void register(Connection c) throws SQLException {
         new Signature("__covariance_of_text", DOUBLE, VARCHAR, DOUBLE)
                 .register(c, row -> covariance(numbers(row.text(0)), row.real(1)));
+        new Signature("__mode_of_text", UBIGINT, VARCHAR).register(c, row -> mode(row.text(0)));
         for (var method : List.of(Percentile.Method.CONTINUOUS, Percentile.Method.DISCRETE)) {
             register(
                     c,
@@ -71,6 +76,19 @@ public final class PartialFunctions {
                                 "a value may have lost digits"); // the next method answers
                     }
                 });
+    }
+
+    /// @param text the hash of a value and a number of rows, and so on. A value may come several
+    ///   times
+    /// @return the hash with the most rows
+    private static long mode(String text) {
+        String[] parts = text.split(",", -1);
+        var counts = new LinkedHashMap<String, Long>();
+        for (int i = 0; i + 1 < parts.length; i += 2) {
+            counts.merge(parts[i], Long.parseLong(parts[i + 1]), Long::sum);
+        }
+        return Long.parseUnsignedLong(
+                Collections.max(counts.entrySet(), Map.Entry.comparingByValue()).getKey());
     }
 
     private static double[] numbers(String list) {
