@@ -97,10 +97,10 @@ final class FetchedRelations {
                             ready,
                             rowCounts.values().stream().mapToLong(Long::longValue).sum());
         } catch (TerraneException.Rejected e) {
-            if (e.code() != ErrorCode.QUERY_FAILED) {
+            if (e.code() != ErrorCode.QUERY_FAILED && e.code() != ErrorCode.TOO_LARGE) {
                 throw e;
             }
-            // The whole statement may leave out the row on which a part of it has failed.
+            // The whole statement may leave out the rows on which a part of it has failed.
             return reader.read(prepare(sql));
         }
         try {

@@ -28,6 +28,8 @@ final class GroupTable {
     /// Each reads all rows. For more passes it pays to sort these.
     private static final int UNSORTED_PASSES_MAX = 8;
 
+    private static final int BYTE_VALUES = 256;
+
     private final DuckSession session;
     private final String name;
     private final PassPlan plan;
@@ -72,15 +74,15 @@ final class GroupTable {
     }
 
     void fill() throws InterruptedException {
-        execute("INSERT INTO %s %s".formatted(ROWS, rows));
+        if (!session.run(() -> fits("INSERT INTO %s %s".formatted(ROWS, rows)))) {
+            throw tooLarge();
+        }
         long[] bytes = session.run(this::measure);
         long bytesMax = session.memoryBytes() / MEMORY_PARTS;
         var passes = new ArrayDeque<>(GroupPass.divide(bytes, 0, bytesMax));
         if (passes.size() > UNSORTED_PASSES_MAX) {
-            // A list without ORDER BY keeps the order of its rows.
-            execute(
-                    "CREATE OR REPLACE TEMP TABLE %1$s AS FROM %1$s ORDER BY __hash, rowid"
-                            .formatted(ROWS));
+            int count = passes.size();
+            var _ = session.run(() -> sort(count));
         }
         while (!passes.isEmpty()) {
             var pass = passes.remove();
@@ -89,7 +91,20 @@ final class GroupTable {
                 passes = new ArrayDeque<>(GroupPass.divide(bytes, pass.first(), bytesMax));
             }
         }
-        execute("DROP TABLE " + ROWS);
+        var _ = session.run(() -> fits("DROP TABLE " + ROWS));
+    }
+
+    /// @return false if the rows are too long for that, and stay as they are
+    private boolean sort(int passCount) throws SQLException {
+        // A key of one byte is sorted twice as fast.
+        String order =
+                plan.needsOrder() || passCount > BYTE_VALUES
+                        ? "__hash, rowid"
+                        : "(__hash // %d)::UTINYINT"
+                                .formatted(Math.ceilDiv(GroupPass.HASHES, BYTE_VALUES));
+        return fits(
+                "CREATE OR REPLACE TEMP TABLE %1$s AS FROM %1$s ORDER BY %2$s"
+                        .formatted(ROWS, order));
     }
 
     /// What the groups of each hash will hold.
@@ -116,30 +131,31 @@ final class GroupTable {
 
     /// @return false if it has added nothing, and smaller passes may fit
     private boolean add(GroupPass pass) throws SQLException {
+        select(pass);
+        boolean isAdded = fits("INSERT INTO %s %s".formatted(name, groups));
+        if (!isAdded && pass.first() == pass.last()) {
+            throw tooLarge();
+        }
+        return isAdded;
+    }
+
+    /// Runs a statement, which changes nothing if memory runs out.
+    private boolean fits(String sql) throws SQLException {
         try {
-            select(pass);
-            session.execute("INSERT INTO %s %s".formatted(name, groups));
+            session.execute(sql);
             return true;
         } catch (SQLException e) {
             if (!DuckErrors.isOutOfMemory(e)) {
                 throw e;
             }
-            if (pass.first() < pass.last()) {
-                return false;
-            }
-            throw new TerraneException.Rejected(
-                    ErrorCode.TOO_LARGE,
-                    "the values of a group need more memory than there is; select a shorter time or"
-                            + " make the groups smaller",
-                    e);
+            return false;
         }
     }
 
-    private void execute(String sql) throws InterruptedException {
-        var _ =
-                session.run(() -> {
-                    session.execute(sql);
-                    return true;
-                });
+    private static TerraneException tooLarge() {
+        return TerraneException.rejected(
+                ErrorCode.TOO_LARGE,
+                "the values of a group need more memory than there is; select a shorter time or"
+                    + " make the groups smaller");
     }
 }

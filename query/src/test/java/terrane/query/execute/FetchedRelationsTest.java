@@ -15,6 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
+import terrane.core.ErrorCode;
+import terrane.core.TerraneException;
 import terrane.core.time.SystemClock;
 import terrane.duckdb.DuckDatabase;
 import terrane.duckdb.DuckSession;
@@ -22,7 +24,9 @@ import terrane.duckdb.DuckSession;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -48,6 +52,28 @@ class FetchedRelationsTest {
     @AfterAll
     void close() {
         database.close();
+    }
+
+    @Test
+    void groupsThatRunOutOfMemoryAreComputedAgainInPasses() throws Exception {
+        try (var query = new Query(MANY)) {
+            var tried = new ArrayList<String>();
+            String answer =
+                    query.relations.run(
+                            "SELECT sum(m) AS s FROM (SELECT median(n) AS m FROM temp.main.r GROUP"
+                                + " BY n % 2)",
+                            sql -> {
+                                tried.add(query.cell(sql, 1));
+                                if (sql.contains("median")) {
+                                    throw new TerraneException.Rejected(
+                                            ErrorCode.TOO_LARGE,
+                                            "",
+                                            new SQLException("Out of Memory Error"));
+                                }
+                                return tried.getLast();
+                            });
+            assertThat(tried).containsExactly("1099999.0", answer).containsOnly(answer);
+        }
     }
 
     @Test

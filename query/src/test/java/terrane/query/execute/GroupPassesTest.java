@@ -37,6 +37,8 @@ class GroupPassesTest {
             SELECT percentile_disc(0.3) WITHIN GROUP (ORDER BY v DESC) FROM $ GROUP BY k
             SELECT k, approx_quantile(v, 0.5), list(i) FROM $ GROUP BY k
             SELECT count(*), median(v) FROM $ GROUP BY z
+            SELECT k, max(v) FROM $ GROUP BY k HAVING median(v) > 15 ORDER BY min(i) LIMIT 99
+            SELECT hll_count(__hll_state(list(__hll_token(msg)))) + k, sum(v) FROM $ GROUP BY k
             SELECT k, median(v) AS m, m * 2 FROM $ GROUP BY 1 HAVING m > 9 ORDER BY m, 1 LIMIT 9
             SELECT k, median(v) AS v FROM $ GROUP BY k ORDER BY v DESC, k LIMIT 5 OFFSET 2
             SELECT k FROM $ GROUP BY k QUALIFY rank() OVER (ORDER BY median(v)) < 9
@@ -110,7 +112,7 @@ class GroupPassesTest {
         try (var session = session(2_003, 9_000)) {
             for (String written : DIVIDED.lines().toList()) {
                 String sql = printed(session, written);
-                String rest = passes.prepare(session, sql, Long.MAX_VALUE);
+                String rest = passes.prepare(session, sql, 2_000_000);
                 assertThat(rest).as(written).doesNotContain("GROUP BY");
                 assertThat(answer(session, rest)).as(written).isEqualTo(answer(session, sql));
             }
@@ -148,7 +150,7 @@ class GroupPassesTest {
         try (var session = session(50_021, 100_000)) {
             String query =
                     "SELECT sum(len(l)) AS n FROM (SELECT list([repeat(msg, 300)]) l FROM $ GROUP"
-                        + " BY %s)";
+                            + " BY %s)";
             assertThat(
                             answer(
                                     session,

@@ -12,8 +12,9 @@ import java.util.regex.Pattern;
 public record HeldValues(long rowBytes, long groupBytes) {
     public static final HeldValues NONE = new HeldValues(0, 0);
 
-    private static final String NAMES =
-            "median|mad|quantile(_cont|_disc)?|list|array_agg|string_agg|group_concat|listagg";
+    static final String LISTS = "list|array_agg|string_agg|group_concat|listagg";
+
+    private static final String NAMES = "median|mad|quantile|quantile_cont|quantile_disc|" + LISTS;
 
     /// Their states have a fixed size, but a large one.
     private static final String LARGE = "approx_quantile|reservoir_quantile|approx_top_k";

@@ -23,7 +23,9 @@ import terrane.query.sql.tree.SqlNodes;
 import tools.jackson.databind.JsonNode;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -102,7 +104,6 @@ public record PassPlan(
                                 SqlNodes.column(
                                         GroupResults.partName(GroupResults.place(call, calls))));
         var rest = results.over(table, headings);
-        Trees.removeGroups(rest);
 
         var operands = new ArrayList<JsonNode>();
         calls.stream()
@@ -127,7 +128,9 @@ public record PassPlan(
                 QueryNode.select(
                         GroupResults.named(results.keyColumns(), GroupResults::keyName),
                         RelationNode.temporary(PASS));
-        GroupResults.named(calls, GroupResults::partName).forEach(groups::addItem);
+        var parts = GroupResults.named(calls, GroupResults::partName);
+        finishSketches(rest, parts).forEach(groups::addItem);
+        Trees.removeGroups(rest);
         GroupResults.group(groups.node(), results.keyColumns());
         return new PassPlan(
                 rows,
@@ -138,6 +141,37 @@ public record PassPlan(
                         .map(Expr::of)
                         .map(HeldValues::of)
                         .reduce(HeldValues.NONE, HeldValues::plus));
+    }
+
+    /// Moves the functions that turn lists into sketches out of the rest, which would compute them
+    /// for thousands of long lists at a time.
+    ///
+    /// @return the columns that the rest then needs
+    private static List<Expr> finishSketches(QueryNode rest, List<Expr> parts) {
+        var byName = new HashMap<List<String>, Expr>();
+        parts.forEach(part -> byName.put(List.of(part.alias().orElseThrow()), part));
+        var needed = new ArrayList<JsonNode>();
+        Trees.results(rest).forEach(result -> take(result, byName, needed));
+        return GroupResults.named(needed, GroupResults::partName);
+    }
+
+    private static void take(Expr part, Map<List<String>, Expr> calls, List<JsonNode> needed) {
+        var value =
+                part.is(Expr.Kind.COLUMN_REF)
+                                || part.function().matches("__(hll|uddsketch)_(state|merged)")
+                        ? Trees.replaceNames(
+                                        part, name -> Optional.ofNullable(calls.get(name.path())))
+                                .filter(_ -> !part.has(Expr.Kind.WINDOW))
+                        : Optional.<Expr>empty();
+        if (value.isPresent()) {
+            part.become(
+                    Expr.column(
+                            List.of(
+                                    GroupResults.partName(
+                                            GroupResults.place(value.get().node(), needed)))));
+        } else {
+            part.operands().forEach(operand -> take(operand, calls, needed));
+        }
     }
 
     private static boolean changesRows(Expr key) {
@@ -157,6 +191,17 @@ public record PassPlan(
 
     private static String operandName(int index) {
         return "__operand_" + index;
+    }
+
+    /// Whether an aggregate shows the order of its rows.
+    public boolean needsOrder() {
+        return groups.items().stream()
+                .anyMatch(call ->
+                        !call.isOrdered()
+                                && call.function()
+                                        .matches(
+                                                HeldValues.LISTS
+                                                        + "|first|last|arbitrary|any_value"));
     }
 
     /// A query that DuckDB refuses if a macro in [#rest] hides an aggregate.
