@@ -425,7 +425,8 @@ final class GroupOutput implements PieceOutput {
 
     @Override
     public boolean isDueToSend() {
-        return partials.stream().anyMatch(GroupPartial::isDueToSend);
+        long rounds = expectedRows / Math.max(1, rowCount);
+        return partials.stream().anyMatch(partial -> partial.isDueToSend(rounds));
     }
 
     @Override

@@ -55,7 +55,9 @@ interface GroupPartial {
     void addRows(int[] rows, int[] groups, int count) throws IOException;
 
     /// See [PieceWorker#isDueToSend].
-    default boolean isDueToSend() {
+    ///
+    /// @param rounds about how many of this size the thread would need
+    default boolean isDueToSend(long rounds) {
         return false;
     }
 

@@ -40,6 +40,9 @@ final class RankStates implements GroupPartial {
     /// What a group takes beside its buckets.
     private static final int GROUP_BUCKETS = 2;
 
+    /// Of a thread. More would have more groups than a request can have windows.
+    private static final int SENDINGS_MAX = 8;
+
     private static final long[] NO_WINDOWS = new long[0];
 
     private final CompiledExpr operand;
@@ -185,6 +188,18 @@ final class RankStates implements GroupPartial {
             }
             coarsenAll();
         }
+    }
+
+    /// Tasks come in order of time, so the next ones mostly have other spans. Within windows, few
+    /// buckets for each group would never hold the values of their margins.
+    @Override
+    public boolean isDueToSend(long rounds) {
+        if (spans.isEmpty() || bucketCount <= allMax - allMax / 4) {
+            return false;
+        }
+        return request.windows().isEmpty()
+                ? rounds < SENDINGS_MAX && eachMax / 2 < BUCKETS_MIN
+                : request.windows().size() > allMax / FIRST_EACH_MAX && rounds < 4 * SENDINGS_MAX;
     }
 
     private void coarsenAll() {

@@ -123,7 +123,7 @@ final class SketchStates implements GroupPartial {
 
     /// The other half is for the next task.
     @Override
-    public boolean isDueToSend() {
+    public boolean isDueToSend(long rounds) {
         return sizeBytes > bytesMax / 2;
     }
 

@@ -134,7 +134,8 @@ public interface RegionEngine extends AutoCloseable {
 
     /// The result of a piece, which is computed on all processors while it is asked for.
     interface PieceParts {
-        /// Filtered rows and many groups by labels come in several rounds, the others at once.
+        /// Filtered rows and many groups by labels or with large states come in several rounds, the
+        /// others at once.
         ///
         /// @return none at the end. A part without rows has the hashes of the partitions of windows
         /// @throws terrane.core.TerraneException.Rejected with code UNSUPPORTED if they would be
