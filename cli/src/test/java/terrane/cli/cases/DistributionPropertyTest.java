@@ -60,7 +60,7 @@ class DistributionPropertyTest {
             check(
                     session,
                     "SELECT ts, quantile_disc(big + 9007199254740993, 0.5) OVER (PARTITION BY host)"
-                        + " FROM t");
+                            + " FROM t");
         }
     }
 
@@ -82,7 +82,7 @@ class DistributionPropertyTest {
                                 "ROWS BETWEEN 1 PRECEDING AND UNBOUNDED FOLLOWING",
                                 "RANGE INTERVAL '15 seconds' PRECEDING",
                                 "RANGE BETWEEN INTERVAL '2 minutes' PRECEDING AND INTERVAL '5"
-                                    + " seconds' PRECEDING");
+                                        + " seconds' PRECEDING");
     }
 
     @Test
@@ -113,11 +113,36 @@ class DistributionPropertyTest {
             check(
                     session,
                     "SELECT md5(uddsketch_state(99, 0.1, v)) FROM t JOIN range(5) r(i) ON part <"
-                        + " i");
+                            + " i");
             check(
                     session,
                     "SELECT md5(hll(coalesce(n, 99))) FROM range(5) r(i) LEFT JOIN t ON part = i"
-                        + " AND n > 0");
+                            + " AND n > 0");
+        }
+    }
+
+    /// The digests would take gigabytes, so datanodes and the frontend need passes.
+    @Test
+    void manyGroupsOfUnflushedAndFlushedRowsAreRight(CaseCluster cluster) throws Exception {
+        try (var session = cluster.open("many_distributions")) {
+            String insert = "INSERT INTO t SELECT 'h' || i %% 2, i * 100, i FROM range(%s) r(i)";
+            session.execute(
+                    "CREATE TABLE t (host STRING PRIMARY KEY, ts TIMESTAMP TIME INDEX, n INT)");
+            session.execute(insert.formatted("590000") + "; ADMIN flush_table('t')");
+            session.execute(insert.formatted("590000, 600000"));
+            check(
+                    session,
+                    "SELECT sum(hash(a, b)) FROM (SELECT uddsketch_state(999, 1e-4, n * 991 %"
+                        + " 99991) a, uddsketch_state(9, 0.1, n) b FROM t GROUP BY date_bin('10"
+                        + " seconds', ts))");
+            assertThat(
+                            session.runEveryWay(
+                                            "SELECT count(*), sum(q - k) FROM (SELECT n % 200000 AS"
+                                                + " k, approx_quantile(n, 0) AS q FROM t GROUP BY"
+                                                + " k)")
+                                    .values())
+                    .allSatisfy(
+                            answer -> assertThat(answer.rows()).containsExactly("| 200000 | 0 |"));
         }
     }
 

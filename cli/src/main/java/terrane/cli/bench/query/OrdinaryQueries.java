@@ -77,6 +77,16 @@ public final class OrdinaryQueries {
             except: SELECT hostname FROM %1$s EXCEPT SELECT hostname FROM %1$s WHERE usage_user > 99
             newest-buckets: SELECT date_trunc('minute', greptime_timestamp) AS minute, \
               avg(usage_user + usage_system) FROM %1$s GROUP BY minute ORDER BY minute DESC LIMIT 5
+            hourly-percentiles: SELECT hostname, date_trunc('hour', greptime_timestamp), \
+              quantile_cont(usage_user, 0.95) FROM %1$s GROUP BY 1, 2
+            moving-median: SELECT max(usage_user - usual) FROM (SELECT usage_user, \
+              median(usage_user) OVER (PARTITION BY hostname ORDER BY greptime_timestamp ROWS 20 \
+              PRECEDING) AS usual FROM %1$s)
+            sketches: SELECT region, hll_count(hll(usage_user * 10000 + usage_system * 100 + \
+              usage_idle)), uddsketch_calc(0.99, uddsketch_state(128, 0.01, usage_nice)) \
+              FROM %1$s GROUP BY region
+            many-medians: SELECT avg(m) FROM (SELECT median(usage_nice) AS m FROM %1$s GROUP BY \
+              usage_user, usage_system, usage_idle)
             each-time: SELECT greptime_timestamp, region, max(usage_user) FROM %1$s GROUP BY 1, 2
             heat-map: SELECT date_trunc('minute', greptime_timestamp), floor(usage_user / 10), \
               count(*) FROM %1$s GROUP BY 1, 2
