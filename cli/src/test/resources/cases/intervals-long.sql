@@ -13,3 +13,7 @@ SELECT * FROM (SELECT to_hours(s::BIGINT) FROM (SELECT sum(hours) AS s FROM t));
 
 SELECT INTERVAL '4800001 hours', NULL::INTERVAL;
 | P200000D PT1H | NULL |
+
+-- Planning changes the name of this column.
+SELECT to_hours(intervals_long.t.hours) FROM intervals_long.t WHERE k = 'z';
+| P0D PT49H |

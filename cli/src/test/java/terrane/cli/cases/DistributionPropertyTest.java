@@ -3,11 +3,11 @@ package terrane.cli.cases;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
-/// The percentiles of windows and the sketches that scans compute are those of DuckDB.
 import org.junit.jupiter.api.extension.ExtendWith;
 
 import java.util.List;
 
+/// The percentiles of windows and the sketches that scans compute are those of DuckDB.
 @ExtendWith(CaseCluster.Shared.class)
 class DistributionPropertyTest {
     private static final String INSERT =
@@ -43,7 +43,8 @@ class DistributionPropertyTest {
         try (var session = open(cluster, "window_percentiles", 900)) {
             for (int round = 0; round < Dice.rounds(40); round++) {
                 String query =
-                        "SELECT ts, p, p::STRING FROM (SELECT ts, %s%s OVER (PARTITION BY host%s%s) p FROM t)"
+                        ("SELECT ts, p, p::STRING FROM (SELECT ts, %s%s OVER (PARTITION BY"
+                                        + " host%s%s) p FROM t)")
                                 .formatted(
                                         percentile(),
                                         dice.pick("", "", " FILTER (n > 0)"),
@@ -133,8 +134,8 @@ class DistributionPropertyTest {
             check(
                     session,
                     "SELECT sum(hash(a, b)) FROM (SELECT uddsketch_state(999, 1e-4, n * 991 %"
-                        + " 99991) a, uddsketch_state(9, 0.1, n) b FROM t GROUP BY date_bin('10"
-                        + " seconds', ts))");
+                            + " 99991) a, uddsketch_state(9, 0.1, n) b FROM t GROUP BY date_bin('10"
+                            + " seconds', ts))");
             assertThat(
                             session.runEveryWay(
                                             "SELECT count(*), sum(q - k) FROM (SELECT n % 200000 AS"

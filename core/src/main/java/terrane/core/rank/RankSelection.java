@@ -4,7 +4,6 @@ import java.util.Arrays;
 
 /// Quickselect, without branches that depend on single values: the processor would guess half of
 /// them wrong.
-
 public final class RankSelection {
     private RankSelection() {}
 

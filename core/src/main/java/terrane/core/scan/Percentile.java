@@ -7,7 +7,6 @@ import java.util.function.LongToDoubleFunction;
 ///
 /// @param fraction from 0 to 1
 /// @param decimal the fraction once more if it is a DECIMAL, which is not rounded; else empty
-
 public record Percentile(Method method, double fraction, String decimal) {
     /// The order is part of the form.
     public enum Method {

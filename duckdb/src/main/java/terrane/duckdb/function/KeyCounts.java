@@ -3,7 +3,6 @@ package terrane.duckdb.function;
 import java.util.Arrays;
 
 /// A count above 0 for each of some integers, in a hash table that is at most three quarters full.
-
 final class KeyCounts {
     private static final long MULTIPLIER = 0x9E3779B97F4A7C15L;
 

@@ -1,5 +1,6 @@
 package terrane.engine.compute;
 
+import terrane.engine.mask.VectorTruths;
 import terrane.engine.page.ValuePage;
 
 import java.io.IOException;

@@ -4,7 +4,6 @@ import org.jspecify.annotations.Nullable;
 
 import terrane.core.rows.ColumnValues;
 import terrane.core.scan.PieceRequest;
-/// The [Sketch] of each group.
 import terrane.core.scan.RowExpr;
 import terrane.duckdb.function.DistinctSketch;
 import terrane.duckdb.function.QuantileSketch;
@@ -17,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
+/// The [Sketch] of each group.
 final class SketchStates implements GroupPartial {
     private final CompiledExpr condition;
 

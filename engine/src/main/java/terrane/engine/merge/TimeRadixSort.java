@@ -1,11 +1,11 @@
 package terrane.engine.merge;
 
 import java.util.Arrays;
-/// Sorts rows by their times, from the highest bits down. Unlike [TimeSort], that takes no longer
 // for
-/// many series than for few. Rows with one time keep their order.
 import java.util.stream.IntStream;
 
+/// Sorts rows by their times, from the highest bits down. Unlike [TimeSort], that takes no longer
+/// many series than for few. Rows with one time keep their order.
 public final class TimeRadixSort {
     private static final int DIGIT_BITS_MAX = 16;
     private static final int INSERTED_MAX = 24;

@@ -1,8 +1,6 @@
 package terrane.engine.window;
 
 import terrane.core.rank.RankSelection;
-/// Computes a percentile of each frame. Frames that overlap share a sorted array of their values;
-/// in any other, the two values around the rank are selected.
 import terrane.core.rank.ValueBuckets;
 import terrane.core.rows.ColumnValues;
 import terrane.core.scan.Percentile;
@@ -10,6 +8,8 @@ import terrane.engine.compute.PieceWorker;
 
 import java.util.Arrays;
 
+/// Computes a percentile of each frame. Frames that overlap share a sorted array of their values;
+/// in any other, the two values around the rank are selected.
 final class FramePercentiles {
     /// Each row moves a part of the sorted array. With more values, DuckDB's tree is faster.
     private static final int SORTED_MAX = 1 << 15;

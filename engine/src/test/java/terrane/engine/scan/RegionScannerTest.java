@@ -275,7 +275,12 @@ class RegionScannerTest {
         var relations = List.of(new RegionEngine.Relation("t", spec, List.of(region)));
         var scans = new RegionScanner(duck, allocator, learned);
         for (boolean isReadOnce : List.of(true, false)) {
-            try (var result = scans.query("SELECT count(*) FROM t", relations, isReadOnce)) {
+            try (var result =
+                    scans.query(
+                            "SELECT count(*) FROM t",
+                            relations,
+                            isReadOnce,
+                            RegionEngine.Preparation.NONE)) {
                 assertThatThrownBy(
                                 () -> {
                                     assertThat(result.next()).as("the columns").isPresent();

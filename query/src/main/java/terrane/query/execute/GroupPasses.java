@@ -3,8 +3,6 @@ package terrane.query.execute;
 import org.jspecify.annotations.Nullable;
 
 import terrane.core.TerraneException;
-/// Computes the groups of a statement beforehand, some at a time, if their aggregates may hold more
-/// values than DuckDB has memory for (decision 0133). For frontends and datanodes; thread-safe.
 import terrane.duckdb.DuckSession;
 import terrane.query.result.QueryResult.ResultColumn;
 import terrane.query.sql.analyze.Binder;
@@ -20,6 +18,8 @@ import terrane.query.sql.tree.SqlNodes;
 import java.util.List;
 import java.util.function.Function;
 
+/// Computes the groups of a statement beforehand, some at a time, if their aggregates may hold more
+/// values than DuckDB has memory for (decision 0133). For frontends and datanodes; thread-safe.
 public final class GroupPasses {
     private final KnownTrees trees = new KnownTrees();
     private volatile @Nullable FunctionKinds functions;

@@ -5,8 +5,6 @@ import terrane.core.TerraneException;
 import terrane.duckdb.DuckErrors;
 import terrane.duckdb.DuckSession;
 import terrane.query.result.QueryResult.ResultColumn;
-/// The temporary table with the groups of a [PassPlan]. Their rows go into another one first, which
-/// DuckDB can move to the disk.
 import terrane.query.sql.pass.GroupPass;
 import terrane.query.sql.pass.PassPlan;
 
@@ -16,6 +14,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
 
+/// The temporary table with the groups of a [PassPlan]. Their rows go into another one first, which
+/// DuckDB can move to the disk.
 final class GroupTable {
     private static final String ROWS = "__terrane_pass_rows";
 
@@ -115,12 +115,13 @@ final class GroupTable {
                         .filter(column -> column.type().matches("VARCHAR|JSON"))
                         .map(column -> " + coalesce(sum(strlen(%s)), 0)".formatted(column.name()))
                         .collect(Collectors.joining("", "0", ""));
+        String sql =
+                ("SELECT __hash, count(*), approx_count_distinct(%s), (%s)::BIGINT"
+                                + " FROM %s GROUP BY 1")
+                        .formatted(hash, texts, ROWS);
         long[] bytes = new long[GroupPass.HASHES];
         try (var statement = session.statement();
-                var found =
-                        statement.executeQuery(
-                                "SELECT __hash, count(*), approx_count_distinct(%s), (%s)::BIGINT FROM %s GROUP BY 1"
-                                        .formatted(hash, texts, ROWS))) {
+                var found = statement.executeQuery(sql)) {
             while (found.next()) {
                 bytes[found.getInt(1)] =
                         1 + plan.held().bytes(found.getLong(2), found.getLong(3), found.getLong(4));
@@ -156,6 +157,6 @@ final class GroupTable {
         return TerraneException.rejected(
                 ErrorCode.TOO_LARGE,
                 "the values of a group need more memory than there is; select a shorter time or"
-                    + " make the groups smaller");
+                        + " make the groups smaller");
     }
 }

@@ -61,7 +61,7 @@ class FetchedRelationsTest {
             String answer =
                     query.relations.run(
                             "SELECT sum(m) AS s FROM (SELECT median(n) AS m FROM temp.main.r GROUP"
-                                + " BY n % 2)",
+                                    + " BY n % 2)",
                             sql -> {
                                 tried.add(query.cell(sql, 1));
                                 if (sql.contains("median")) {

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-/// Statements have the same columns and rows with passes and without.
 import org.junit.jupiter.api.io.TempDir;
 
 import terrane.core.time.SystemClock;
@@ -20,13 +19,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
+/// Statements have the same columns and rows with passes and without.
 class GroupPassesTest {
-    private static final String TABLE =
-            """
-            CREATE TEMP TABLE t AS SELECT i, nullif(i * 7 %% %d, 3) AS k, 'h' || i %% 5 AS host,
-              nullif(i * i %% 101, 0) / 4 AS v, 'm' || i %% 13 AS msg,
-              [0.0, '-0.0'::DOUBLE, 'nan'::DOUBLE, '-nan'::DOUBLE][1 + i %% 4] AS z FROM range(%d) r(i)
-            """;
 
     private static final String DIVIDED =
             """
@@ -87,7 +81,15 @@ class GroupPassesTest {
         var session = database.session(database.clock().nanosAfter(Duration.ofMinutes(10)));
         var _ =
                 session.run(() -> {
-                    session.execute(TABLE.formatted(groups, rows));
+                    session.execute(
+                            """
+                            CREATE TEMP TABLE t AS SELECT i, nullif(i * 7 %% %d, 3) AS k,
+                              'h' || i %% 5 AS host, 'm' || i %% 13 AS msg,
+                              nullif(i * i %% 101, 0) / 4 AS v,
+                              ['0', '-0.0', 'nan', '-nan'][1 + i %% 4]::DOUBLE AS z
+                            FROM range(%d) r(i)
+                            """
+                                    .formatted(groups, rows));
                     return true;
                 });
         return session;

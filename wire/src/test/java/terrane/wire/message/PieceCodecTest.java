@@ -35,7 +35,7 @@ class PieceCodecTest {
         assertThat(Arrays.toString(PieceRequest.Reduction.values()))
                 .startsWith(
                         "[COUNT, SUM, MIN, MAX, SPREAD, AT_MIN, AT_MAX, RANKS, DISTINCT_SKETCH,"
-                            + " QUANTILE_SKETCH");
+                                + " QUANTILE_SKETCH");
     }
 
     @Test

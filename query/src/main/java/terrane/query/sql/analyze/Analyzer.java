@@ -80,6 +80,7 @@ public final class Analyzer {
         var names =
                 fields.stream()
                         .filter(field -> field.type().equals(SqlType.INTERVAL))
+                        .filter(Field::keepsName)
                         .map(Field::name)
                         .toList();
         if (names.isEmpty()

@@ -40,6 +40,12 @@ public final class Field {
         return typed().type();
     }
 
+    /// False if the name may be a text with a table's, which planning replaces.
+    boolean keepsName() {
+        return !isUnnamed
+                || (!name().contains("SELECT") && name().indexOf('.') == name().lastIndexOf('.'));
+    }
+
     boolean isCalled(String wanted) {
         boolean isWord = isUnnamed && wanted.matches("[\\pL_]\\w*");
         return !isWord && name().equalsIgnoreCase(wanted);

@@ -2,20 +2,14 @@ package terrane.query.sql.analyze;
 
 import terrane.core.Quoting;
 import terrane.query.sql.tree.Expr;
-/// Keeps the intervals of a result right. Arrow counts their hours in nanoseconds, which overflow
-/// silently beyond 292 years, as in a sum of many durations.
 
 import java.util.regex.Pattern;
 
+/// Keeps the intervals of a result right. Arrow counts their hours in nanoseconds, which overflow
+/// silently beyond 292 years, as in a sum of many durations.
 final class LongIntervals {
     private static final Pattern OF_HOURS =
             Pattern.compile("to_(hours|minutes|(milli|micro)?seconds)");
-
-    private static final String WITH_DAYS =
-            """
-            CASE WHEN abs(hour(%1$s)) < 2562047 THEN %1$s
-            ELSE %1$s - to_hours(hour(%1$s) // 24 * 24) + to_days((hour(%1$s) // 24)::INTEGER) END
-            """;
 
     private LongIntervals() {}
 
@@ -44,6 +38,12 @@ final class LongIntervals {
 
     /// An equal interval, with days in the place of too many hours.
     static Expr withDays(String column, Binder binder) {
-        return binder.parse(WITH_DAYS.formatted(Quoting.name(column)));
+        return binder.parse(
+                """
+                CASE WHEN abs(hour(%1$s)) < 2562047 THEN %1$s
+                ELSE %1$s - to_hours(hour(%1$s) // 24 * 24)
+                  + to_days((hour(%1$s) // 24)::INTEGER) END
+                """
+                        .formatted(Quoting.name(column)));
     }
 }

@@ -49,11 +49,6 @@ final class AggregateCut {
     /// Stands in SQL for an operand that DuckDB computes from the row of a group.
     private static final String VALUE = "__value";
 
-    /// Of a value, and the text of its counts. The lists of one group have one order.
-    private static final String MODE =
-            "CASE WHEN %2$s IS NOT NULL THEN list(%1$s)[list_position(list(hash(%1$s)),"
-                + " __mode_of_text(%2$s))] END";
-
     private static final Pattern PART_NAME = Pattern.compile(CutSelect.PART_PREFIX + "(\\d+)");
 
     private final SelectSource source;
@@ -297,7 +292,7 @@ final class AggregateCut {
                                         covariance(0, 1, 0),
                                         covariance(0, 0, 0),
                                         covariance(1, 1, 0));
-                case "mode:1" -> MODE.formatted(VALUE, valueCounts());
+                case "mode:1" -> mode();
                 case "median:1" -> quantile(written.argument(0), Expr.ofNumber("0.5"));
                 case "quantile_cont:2", "quantile_disc:2", "quantile:2", "approx_quantile:2" ->
                         quantile(written.argument(0), all.getLast());
@@ -493,6 +488,13 @@ final class AggregateCut {
                             partial(Reduction.COUNT, value, ScanType.DOUBLE));
         }
 
+        /// The lists of one group have one order.
+        private String mode() {
+            return ("CASE WHEN %2$s IS NOT NULL THEN list(%1$s)[list_position(list(hash(%1$s)),"
+                            + " __mode_of_text(%2$s))] END")
+                    .formatted(VALUE, valueCounts());
+        }
+
         /// Makes the argument a key, and lists the hash of each value with its rows.
         private String valueCounts() {
             var value = call.argument(0);
@@ -501,7 +503,8 @@ final class AggregateCut {
                             && !builder.sqlType(value).name().matches(".*[\\[(].*"),
                     call.function() + " needs all rows");
             keep(written.argument(0));
-            return "string_agg(hash(%1$s) || ',' || %2$s, ',') FILTER (%1$s IS NOT NULL AND %2$s > 0)"
+            return ("string_agg(hash(%1$s) || ',' || %2$s, ',')"
+                            + " FILTER (%1$s IS NOT NULL AND %2$s > 0)")
                     .formatted(VALUE, rowCount());
         }
 

@@ -10,9 +10,9 @@ import terrane.query.sql.tree.RelationNode;
 import tools.jackson.databind.JsonNode;
 
 import java.util.List;
-/// Puts common table expressions in the places of their readers, so that these can run alone.
 import java.util.function.Function;
 
+/// Puts common table expressions in the places of their readers, so that these can run alone.
 public final class CommonTableInlining {
     private CommonTableInlining() {}
 

@@ -3,8 +3,6 @@ package terrane.query.sql.distribute;
 import static terrane.query.plan.OtherQueryException.unless;
 
 import terrane.query.plan.OtherQueryException;
-/// Makes a SELECT with groups read a table that has their keys and aggregates. Its methods throw
-/// [OtherQueryException] if the SELECT needs more than these.
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.FunctionKinds;
 import terrane.query.sql.tree.QueryNode;
@@ -23,6 +21,8 @@ import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
+/// Makes a SELECT with groups read a table that has their keys and aggregates. Its methods throw
+/// [OtherQueryException] if the SELECT needs more than these.
 public final class GroupResults {
     private final ObjectNode select;
     private final SelectNames names;
@@ -56,10 +56,10 @@ public final class GroupResults {
     }
 
     static boolean isOwn(String column) {
-return column.matches("__(group|part)_\\d+");
-}
+        return column.matches("__(group|part)_\\d+");
+    }
 
-/// Copies of some expressions, each with the name of its place.
+    /// Copies of some expressions, each with the name of its place.
     public static List<Expr> named(List<JsonNode> values, IntFunction<String> name) {
         return IntStream.range(0, values.size())
                 .mapToObj(i ->

@@ -4,10 +4,6 @@ import static terrane.query.plan.OtherQueryException.unless;
 
 import terrane.duckdb.DuckSession;
 import terrane.query.execute.QueryDescriber;
-/// Finds the SELECT of a statement that datanodes can share: the innermost that does more with the
-/// table than filter and project it. The frontend runs those around it.
-///
-/// @param scan the only one of the statement
 import terrane.query.execute.SelectExecutor;
 import terrane.query.plan.OtherQueryException;
 import terrane.query.plan.TableScan;
@@ -25,6 +21,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
+/// Finds the SELECT of a statement that datanodes can share: the innermost that does more with the
+/// table than filter and project it. The frontend runs those around it.
+///
+/// @param scan the only one of the statement
 public record StatementDistributor(
         TableScan scan, DuckSession session, Binder binder, QueryDescriber describer) {
     /// Arrow loses a part of their values; of intervals, what is beyond 292 years of hours.

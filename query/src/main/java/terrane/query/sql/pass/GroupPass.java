@@ -1,9 +1,9 @@
 package terrane.query.sql.pass;
 
 import java.util.ArrayList;
-/// The groups whose hashes lie from `first` to `last`.
 import java.util.List;
 
+/// The groups whose hashes lie from `first` to `last`.
 public record GroupPass(int first, int last) {
     /// How many hashes there are. With a prime they tell nothing of the bits that DuckDB uses.
     public static final int HASHES = 4_093;

@@ -1,14 +1,14 @@
 package terrane.query.sql.pass;
 
 import terrane.query.sql.tree.Expr;
-/// About what the states of some aggregates take that DuckDB cannot move to the disk, because they
-/// keep their values.
-///
-/// @param rowBytes without texts
 
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
+/// About what the states of some aggregates take that DuckDB cannot move to the disk, because they
+/// keep their values.
+///
+/// @param rowBytes without texts
 public record HeldValues(long rowBytes, long groupBytes) {
     public static final HeldValues NONE = new HeldValues(0, 0);
 

@@ -8,12 +8,6 @@ import terrane.query.sql.cut.relation.Trees;
 import terrane.query.sql.distribute.CommonTableInlining;
 import terrane.query.sql.distribute.GroupResults;
 import terrane.query.sql.tree.Expr;
-/// A SELECT with [HeldValues] as three queries, between which tables stand.
-///
-/// @param rows gives the keys and operands of each row
-/// @param keys the names of its first columns
-/// @param groups reads [#PASS], and gives the keys and aggregates
-/// @param rest reads all these groups, and takes the place of the SELECT
 import terrane.query.sql.tree.FunctionKinds;
 import terrane.query.sql.tree.QueryNode;
 import terrane.query.sql.tree.RelationNode;
@@ -31,6 +25,12 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+/// A SELECT with [HeldValues] as three queries, between which tables stand.
+///
+/// @param rows gives the keys and operands of each row
+/// @param keys the names of its first columns
+/// @param groups reads [#PASS], and gives the keys and aggregates
+/// @param rest reads all these groups, and takes the place of the SELECT
 public record PassPlan(
         QueryNode rows, List<String> keys, QueryNode groups, QueryNode rest, HeldValues held) {
     /// The relation with all rows of some groups.
@@ -105,24 +105,12 @@ public record PassPlan(
                                         GroupResults.partName(GroupResults.place(call, calls))));
         var rest = results.over(table, headings);
 
-        var operands = new ArrayList<JsonNode>();
-        calls.stream()
-                .flatMap(call -> Expr.of(call).operands().stream())
-                .filter(PassPlan::readsRow)
-                .forEach(each ->
-                        each.become(
-                                Expr.column(
-                                        List.of(
-                                                operandName(
-                                                        GroupResults.place(
-                                                                Trees.copy(each).node(),
-                                                                operands))))));
         var rows =
                 Trees.select(
                         GroupResults.named(keys, GroupResults::keyName),
                         select.copy().from(),
                         Trees.conjuncts(select));
-        GroupResults.named(operands, PassPlan::operandName).forEach(rows::addItem);
+        GroupResults.named(takeOperands(calls), PassPlan::operandName).forEach(rows::addItem);
 
         var groups =
                 QueryNode.select(
@@ -141,6 +129,20 @@ public record PassPlan(
                         .map(Expr::of)
                         .map(HeldValues::of)
                         .reduce(HeldValues.NONE, HeldValues::plus));
+    }
+
+    /// Puts columns in the places of what some calls read of a row.
+    ///
+    /// @return the values of these columns
+    private static List<JsonNode> takeOperands(List<JsonNode> calls) {
+        var operands = new ArrayList<JsonNode>();
+        for (var call : calls) {
+            for (var each : Expr.of(call).operands().stream().filter(PassPlan::readsRow).toList()) {
+                int place = GroupResults.place(Trees.copy(each).node(), operands);
+                each.become(Expr.column(List.of(operandName(place))));
+            }
+        }
+        return operands;
     }
 
     /// Moves the functions that turn lists into sketches out of the rest, which would compute them
@@ -164,11 +166,8 @@ public record PassPlan(
                                 .filter(_ -> !part.has(Expr.Kind.WINDOW))
                         : Optional.<Expr>empty();
         if (value.isPresent()) {
-            part.become(
-                    Expr.column(
-                            List.of(
-                                    GroupResults.partName(
-                                            GroupResults.place(value.get().node(), needed)))));
+            int place = GroupResults.place(value.get().node(), needed);
+            part.become(Expr.column(List.of(GroupResults.partName(place))));
         } else {
             part.operands().forEach(operand -> take(operand, calls, needed));
         }

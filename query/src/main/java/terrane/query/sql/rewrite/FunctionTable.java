@@ -267,7 +267,7 @@ final class FunctionTable {
                             "weighted_avg:2 wavg:2",
                             new Template(
                                     "sum($1 * $2) / sum(CASE WHEN $1 IS NOT NULL THEN $2 ELSE 0"
-                                        + " END)")),
+                                            + " END)")),
                     new Row("covar:*", renamed("covar_samp")),
                     new Row("std:*", renamed("stddev_pop")),
                     new Row("var:* var_sample:*", renamed("var_samp")),

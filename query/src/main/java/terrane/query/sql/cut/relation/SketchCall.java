@@ -1,10 +1,5 @@
 package terrane.query.sql.cut.relation;
 
-import terrane.core.scan.PieceRequest;
-/// A call of `hll` or `uddsketch_state`, as the table of functions has written it.
-///
-/// @param aggregate that of DuckDB within it
-/// @param constants see [PieceRequest.Reduction#QUANTILE_SKETCH]; none for `hll`
 import terrane.core.scan.RowExpr;
 import terrane.duckdb.function.PartialFunctions;
 import terrane.duckdb.function.QuantileSketch;
@@ -14,6 +9,10 @@ import terrane.query.sql.tree.Expr;
 import java.util.List;
 import java.util.Optional;
 
+/// A call of `hll` or `uddsketch_state`, as the table of functions has written it.
+///
+/// @param aggregate that of DuckDB within it
+/// @param constants see [PieceRequest.Reduction#QUANTILE_SKETCH]; none for `hll`
 public record SketchCall(Expr aggregate, Expr value, List<RowExpr> constants) {
     /// @return empty for any other expression, and if its constants are wrong
     public static Optional<SketchCall> of(Expr call, Binder binder) {

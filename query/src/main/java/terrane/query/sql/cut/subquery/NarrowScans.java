@@ -3,13 +3,13 @@ package terrane.query.sql.cut.subquery;
 import terrane.query.plan.TableScan;
 import terrane.query.sql.analyze.Binder;
 import terrane.query.sql.cut.relation.RemainingNames;
-/// Spares the scans of a statement the columns that only stars in its subqueries and views select.
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.QueryNode;
 
 import java.util.List;
 import java.util.Map;
 
+/// Spares the scans of a statement the columns that only stars in its subqueries and views select.
 public final class NarrowScans {
     private NarrowScans() {}
 

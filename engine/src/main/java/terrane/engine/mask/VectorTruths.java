@@ -1,12 +1,12 @@
-package terrane.engine.compute;
+package terrane.engine.mask;
 
 /// Writes 1 or 0 for each row, and returns their sum. Each loop is a method of its own, so that it
 /// stays compiled when the JVM discards the code of its callers.
-final class VectorTruths {
+public final class VectorTruths {
     private VectorTruths() {}
 
     /// The differences fit.
-    static int lessSmall(long[] a, long[] b, long[] into, int count) {
+    public static int lessSmall(long[] a, long[] b, long[] into, int count) {
         long found = 0;
         for (int i = 0; i < count; i++) {
             long truth = (a[i] - b[i]) >>> 63;
@@ -16,7 +16,7 @@ final class VectorTruths {
         return (int) found;
     }
 
-    static int less(long[] a, long[] b, long[] into, int count) {
+    public static int less(long[] a, long[] b, long[] into, int count) {
         long found = 0;
         for (int i = 0; i < count; i++) {
             long truth = a[i] < b[i] ? 1 : 0;
@@ -27,7 +27,7 @@ final class VectorTruths {
     }
 
     /// Without branches. Adding zero turns the difference -0.0 into 0.0.
-    static int lessFinite(double[] a, double[] b, long[] into, int count) {
+    public static int lessFinite(double[] a, double[] b, long[] into, int count) {
         long found = 0;
         for (int i = 0; i < count; i++) {
             long truth = Double.doubleToRawLongBits((a[i] - b[i]) + 0.0) >>> 63;
@@ -38,7 +38,7 @@ final class VectorTruths {
     }
 
     /// NaN is the greatest number.
-    static int less(double[] a, double[] b, long[] into, int count) {
+    public static int less(double[] a, double[] b, long[] into, int count) {
         long found = 0;
         for (int i = 0; i < count; i++) {
             long truth = (a[i] >= b[i] ? 0 : 1) & (Double.isNaN(a[i]) ? 0 : 1);
@@ -48,7 +48,7 @@ final class VectorTruths {
         return (int) found;
     }
 
-    static int equal(long[] a, long[] b, long[] into, int count) {
+    public static int equal(long[] a, long[] b, long[] into, int count) {
         long found = 0;
         for (int i = 0; i < count; i++) {
             long different = a[i] ^ b[i];
@@ -59,7 +59,7 @@ final class VectorTruths {
         return (int) found;
     }
 
-    static int equal(double[] a, double[] b, long[] into, int count) {
+    public static int equal(double[] a, double[] b, long[] into, int count) {
         long found = 0;
         for (int i = 0; i < count; i++) {
             long truth = a[i] == b[i] || (Double.isNaN(a[i]) && Double.isNaN(b[i])) ? 1 : 0;
@@ -69,7 +69,7 @@ final class VectorTruths {
         return (int) found;
     }
 
-    static int and(long[] a, long[] b, long[] into, int count) {
+    public static int and(long[] a, long[] b, long[] into, int count) {
         long found = 0;
         for (int i = 0; i < count; i++) {
             long truth = a[i] & b[i];
@@ -79,7 +79,7 @@ final class VectorTruths {
         return (int) found;
     }
 
-    static int or(long[] a, long[] b, long[] into, int count) {
+    public static int or(long[] a, long[] b, long[] into, int count) {
         long found = 0;
         for (int i = 0; i < count; i++) {
             long truth = a[i] | b[i];
@@ -89,7 +89,7 @@ final class VectorTruths {
         return (int) found;
     }
 
-    static int not(long[] a, long[] into, int count) {
+    public static int not(long[] a, long[] into, int count) {
         long found = 0;
         for (int i = 0; i < count; i++) {
             long truth = a[i] ^ 1;
