@@ -32,8 +32,6 @@ import terrane.engine.backup.BackupScope;
 import terrane.engine.backup.BackupStore;
 
 import java.time.Duration;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -56,9 +54,6 @@ import java.util.concurrent.ConcurrentSkipListMap;
             ExitCode.HELP
         })
 final class BackupRun implements Callable<Integer> {
-    private static final DateTimeFormatter NAME =
-            DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
-
     /// A small table takes its time in waiting: for Raft, its flush and the stores.
     private static final int TABLES_AT_ONCE_MAX = 16;
 
@@ -107,7 +102,7 @@ final class BackupRun implements Callable<Integer> {
                     var folder = WorkFolder.create()) {
                 awaitPrune(lock);
                 var taken = clock.now();
-                var name = NAME.format(taken);
+                var name = BackupStore.nameAt(taken);
                 var backups = new BackupStore(store);
                 var task = new TableBackupTask(client, cluster, backups, folder.path(), name);
                 var content =
@@ -122,8 +117,7 @@ final class BackupRun implements Callable<Integer> {
                                 content.tables(),
                                 content.definitions());
                 lock.check();
-                backups.add(backup);
-                print(backup, task.copied());
+                print(backups.addUnderFreeName(backup), task.copied());
             }
         }
         return ExitCode.OK;

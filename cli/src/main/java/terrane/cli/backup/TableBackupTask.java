@@ -3,6 +3,7 @@ package terrane.cli.backup;
 import terrane.cli.client.SqlClient;
 import terrane.core.ErrorCode;
 import terrane.core.Quoting;
+import terrane.core.Randomness;
 import terrane.core.TerraneException;
 import terrane.core.bytes.ByteReader;
 import terrane.core.catalog.Snapshot;
@@ -37,6 +38,10 @@ final class TableBackupTask {
     private final BackupStore backups;
     private final Path folder;
     private final String backupName;
+
+    /// Keeps apart the snapshots of backups that begin in one second.
+    private final int runId = (int) Randomness.system().nextLong();
+
     private final AtomicInteger snapshots = new AtomicInteger();
     private final AtomicInteger copiedFiles = new AtomicInteger();
     private final AtomicLong copiedBytes = new AtomicLong();
@@ -59,7 +64,8 @@ final class TableBackupTask {
     }
 
     TableBackup run(TableName table, BackupStore.Progress progress) throws InterruptedException {
-        var snapshot = "backup-%s-%d".formatted(backupName, snapshots.getAndIncrement());
+        var snapshot =
+                "backup-%s-%d-%08x".formatted(backupName, snapshots.getAndIncrement(), runId);
         SnapshotCommand.take(client, snapshot, table, true);
         var renewal = Threads.virtual("snapshot-renewal", () -> renew(snapshot));
         try {

@@ -16,6 +16,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -43,6 +46,9 @@ public final class BackupStore {
     private static final int CREATE_ATTEMPTS_MAX = 10;
 
     private static final String BACKUPS = "backups/";
+
+    private static final DateTimeFormatter NAME =
+            DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
 
     private final ObjectStore store;
     private final Semaphore transfers = new Semaphore(TRANSFERS_AT_ONCE_MAX);
@@ -123,15 +129,43 @@ public final class BackupStore {
     ///
     /// @throws TerraneException.Rejected if there is a backup of this name
     public void add(Backup backup) throws InterruptedException {
+        if (!tryAdd(backup)) {
+            throw TerraneException.rejected(
+                    ErrorCode.INVALID_ARGUMENT, "the backup exists: %s", backup.name());
+        }
+    }
+
+    /// As [#add], but takes the name of the next free second if another backup has its own.
+    ///
+    /// @return the backup as it is stored
+    public Backup addUnderFreeName(Backup backup) throws InterruptedException {
+        var named = backup;
+        for (long seconds = 1; !tryAdd(named); seconds++) {
+            named =
+                    new Backup(
+                            backup.cluster(),
+                            nameAt(backup.taken().plusSeconds(seconds)),
+                            backup.taken(),
+                            backup.tables(),
+                            backup.definitions());
+        }
+        return named;
+    }
+
+    public static String nameAt(Instant taken) {
+        return NAME.format(taken);
+    }
+
+    /// @return false if another backup has its name
+    private boolean tryAdd(Backup backup) throws InterruptedException {
         byte[] index = BackupCodec.encode(backup);
         for (int i = 0; i < CREATE_ATTEMPTS_MAX; i++) {
             var result = store.create(BACKUPS + backup.name(), index);
-            if (result == CreateResult.CREATED || (result == CreateResult.REFUSED && has(backup))) {
-                return;
+            if (result == CreateResult.CREATED) {
+                return true;
             }
             if (result == CreateResult.REFUSED) {
-                throw TerraneException.rejected(
-                        ErrorCode.INVALID_ARGUMENT, "the backup exists: %s", backup.name());
+                return has(backup);
             }
         }
         throw TerraneException.unavailable(

@@ -48,6 +48,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
@@ -83,6 +84,27 @@ class BackupStoreTest {
     @BeforeEach
     void createFolder() throws IOException {
         work = Files.createDirectory(folder.resolve("work"));
+    }
+
+    @Test
+    void backupsThatBeginInOneSecondGetNamesOfTheirOwn() throws Exception {
+        var some = SampleBackups.whole();
+        var stored = new ArrayList<Backup>();
+        for (int millis = 0; millis < 3; millis++) {
+            var taken = Instant.EPOCH.plusMillis(millis);
+            stored.add(
+                    backups.addUnderFreeName(
+                            new Backup(
+                                    some.cluster(),
+                                    BackupStore.nameAt(taken),
+                                    taken,
+                                    some.tables(),
+                                    some.definitions())));
+        }
+
+        assertThat(backups.names())
+                .containsExactly("19700101T000000Z", "19700101T000001Z", "19700101T000002Z");
+        assertThat(backups.list()).isEqualTo(stored);
     }
 
     /// Writes a file with rows at two times.
