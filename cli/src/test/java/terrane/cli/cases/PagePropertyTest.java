@@ -97,6 +97,23 @@ class PagePropertyTest {
     }
 
     @Test
+    void pagesByANegatedKeyAreRightBesideNan(CaseCluster cluster) throws Exception {
+        try (var session = cluster.open("page_nan")) {
+            session.execute(TABLE + "; " + INSERT + "true");
+            for (String page :
+                    List.of(
+                            "-d, ln(small + 1), n LIMIT 5 OFFSET 44000",
+                            "-d, ln(small + 1), n LIMIT 5 OFFSET 39000",
+                            "-d DESC, ln(small + 1), n LIMIT 5 OFFSET 17000")) {
+                String query = "SELECT n FROM t ORDER BY " + page;
+                assertThat(session.runOnce(query))
+                        .as(query)
+                        .isEqualTo(session.runOnce("SET direct_scan = false; " + query));
+            }
+        }
+    }
+
+    @Test
     void numberedPagesFitTogetherAlthoughKeysAreEqual(CaseCluster cluster) throws Exception {
         try (var session = cluster.open("page_ties")) {
             session.execute(TABLE);
