@@ -20,3 +20,10 @@ SELECT mode(n) FROM t WHERE n > 9;
 
 SELECT mode(coalesce(n, 7)) FROM range(1, 9) r(i) LEFT JOIN t ON n = i;
 | 7 |
+
+-- The two rarer values have one hash.
+SELECT mode([0, 5, -1][n]::HUGEINT)::INT FROM t;
+| 5 |
+
+SELECT mode([INTERVAL 1 DAY, INTERVAL 5 HOUR, INTERVAL 1 MONTH][n])::STRING FROM t;
+| 05:00:00 |

@@ -49,6 +49,10 @@ final class AggregateCut {
     /// Stands in SQL for an operand that DuckDB computes from the row of a group.
     private static final String VALUE = "__value";
 
+    /// DuckDB gives different values of other types one hash, such as a day and a month.
+    private static final String WELL_HASHED =
+            "U?(TINYINT|SMALLINT|INTEGER|BIGINT)|FLOAT|DOUBLE|BOOLEAN|DATE|VARCHAR";
+
     private static final Pattern PART_NAME = Pattern.compile(CutSelect.PART_PREFIX + "(\\d+)");
 
     private final SelectSource source;
@@ -499,8 +503,7 @@ final class AggregateCut {
         private String valueCounts() {
             var value = call.argument(0);
             unless(
-                    !value.has(Kind.COLLATE)
-                            && !builder.sqlType(value).name().matches(".*[\\[(].*"),
+                    !value.has(Kind.COLLATE) && builder.sqlType(value).name().matches(WELL_HASHED),
                     call.function() + " needs all rows");
             keep(written.argument(0));
             return ("string_agg(hash(%1$s) || ',' || %2$s, ',')"
