@@ -84,13 +84,19 @@ class ConsoleE2E {
                                 .setTimeout((double) MOVE_TIMEOUT.toMillis()));
     }
 
+    /// A narrow tile has no room for the name, and its width depends on the regions and the load
+    /// that other tests have left in the cluster.
+    private static void assertNamed(Locator tile, String table) {
+        assertThat(tile).hasAccessibleName(Pattern.compile("^" + table + "[ ,]"));
+    }
+
     @Test
     void tileThatIsDraggedToAnotherDatanodeMovesItsRegion(TestCluster cluster) {
         int from = leader(cluster);
         int to = (from + 1) % TestCluster.DATANODES;
         var page = browser.open(cluster.frontendHttp(), "cluster");
         var tile = page.locator("[data-region='%s']".formatted(region(cluster).region()));
-        assertThat(tile).containsText("shown");
+        assertNamed(tile, "shown");
         tile.hover();
         page.mouse().down();
         page.locator("[data-peer='%d'] .name".formatted(to)).hover();
@@ -133,11 +139,8 @@ class ConsoleE2E {
         ConsoleBrowser.labelled(page, "Merge with halved 2").click();
         awaitText(panel, "The merge of halved 1, 2 → 3 took");
         assertThat(page.locator("[data-repartition]").first()).containsText("both sides agree");
-        assertThat(
-                        page.locator(
-                                "[data-region='%s']"
-                                        .formatted(admin.route("halved").getFirst().region())))
-                .containsText("halved");
+        var merged = admin.route("halved").getFirst().region();
+        assertNamed(page.locator("[data-region='%s']".formatted(merged)), "halved");
         browser.finish(page, "split");
         cluster.sql("DROP TABLE halved");
     }
