@@ -207,7 +207,7 @@ public final class Binder {
         });
     }
 
-    boolean isConstant(Expr expression) {
+    public boolean isConstant(Expr expression) {
         boolean isPure =
                 switch (expression.kind()) {
                     case BETWEEN,

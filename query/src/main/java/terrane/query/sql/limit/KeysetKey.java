@@ -149,16 +149,12 @@ record KeysetKey(
         var constant =
                 Optional.ofNullable(value)
                         .map(text -> TextValues.read(TextValues.constant(text), type, binder));
-        // DuckDB turns `-x < NaN` into `x > NaN`, although NaN is the greatest value in both.
-        boolean isNan =
-                type.name().matches("FLOAT|DOUBLE") && value != null && value.endsWith("nan");
-        var key =
-                isNan
-                        ? Expr.operator(Trees.copy(written).cast("DOUBLE"), "*", Expr.ofInteger(1))
-                        : written;
         return Trees.replaceNames(
                         binder.parse(sql),
-                        name -> name.path().getFirst().equals("k") ? Optional.of(key) : constant)
+                        name ->
+                                name.path().getFirst().equals("k")
+                                        ? Optional.of(written)
+                                        : constant)
                 .orElseThrow();
     }
 }

@@ -2,6 +2,7 @@ package terrane.query.sql.rewrite;
 
 import terrane.query.sql.analyze.Site;
 import terrane.query.sql.analyze.SqlType;
+import terrane.query.sql.guard.FloatNegation;
 import terrane.query.sql.tree.Expr;
 
 import java.util.List;
@@ -24,6 +25,7 @@ final class FunctionTable {
                     new Row("//:2", Division::divideWhole),
                     new Row("+:2 add:2", TimeArithmetic.operator("+")),
                     new Row("-:2 subtract:2", TimeArithmetic.operator("-")),
+                    new Row("-:1 subtract:1", FloatNegation::apply),
                     new Row("~~:2", new LikeEscape("like_escape")),
                     new Row("!~~:2", new LikeEscape("not_like_escape")),
                     new Row("~~*:2", new LikeEscape("ilike_escape")),

@@ -1,6 +1,7 @@
 package terrane.query.sql.rewrite;
 
 import terrane.query.sql.analyze.Site;
+import terrane.query.sql.guard.EqualIntervals;
 import terrane.query.sql.tree.Expr;
 
 import java.util.List;
@@ -34,7 +35,8 @@ final class Intervals {
     /// Which parts of an interval may be other than zero.
     record Parts(boolean hasMonths, boolean hasDays, boolean hasTime) {}
 
-    static Parts parts(Expr interval, Site site) {
+    static Parts parts(Expr written, Site site) {
+        var interval = EqualIntervals.original(written);
         var constructed = CONSTRUCTORS.get(interval.function());
         if (constructed != null) {
             return constructed;

@@ -7,6 +7,7 @@ import terrane.query.sql.analyze.Binder;
 import terrane.query.sql.analyze.Rewriter;
 import terrane.query.sql.analyze.Site;
 import terrane.query.sql.dialect.Dialect;
+import terrane.query.sql.guard.EqualIntervals;
 import terrane.query.sql.narrow.RowComparisons;
 import terrane.query.sql.range.RangeRewriter;
 import terrane.query.sql.range.RangeSource;
@@ -25,6 +26,7 @@ public final class Rules implements Rewriter {
     private final DuckSession session;
     private final Dialect dialect;
     private final Instant now;
+    private final EqualIntervals intervals = new EqualIntervals(Intervals::of);
     private boolean hasReadClock;
 
     public Rules(DuckSession session, Dialect dialect, Instant now) {
@@ -41,6 +43,7 @@ public final class Rules implements Rewriter {
     @Override
     public void expression(Expr expression, Site site) {
         MixedOperands.convert(expression, site);
+        intervals.keepApart(expression, site);
         if (expression.isForm("OPERATOR_TRY")) {
             Casts.failQuietly(expression, site);
         }

@@ -33,7 +33,10 @@ final class TimeBuckets {
         var times = new Times(site);
         boolean isDay = site.type(value).equals(SqlType.DATE);
         if (isDay && call.arguments().size() == 2) {
-            return Optional.of(times.fromLocal(call)).filter(_ -> !times.isUtc());
+            // In a comparison, DuckDB would take the end of a date's first hour for that date.
+            return isWithinDay(part, site)
+                    ? Optional.of(times.fromLocal(value.cast("TIMESTAMP")))
+                    : Optional.of(times.fromLocal(call)).filter(_ -> !times.isUtc());
         }
         var time = times.instant(value);
         if (site.type(time).hasNanos() && part.text().orElse("").matches("(?i)nanoseconds?")) {
