@@ -36,11 +36,6 @@ public final class DuckSetup {
             Stream.concat(SETTINGS.stream(), MACRO_FILES.stream().flatMap(DuckSetup::macros))
                     .toList();
 
-    /// Returns the syntax tree of the SELECT that is its parameter, as JSON.
-    public static final String SYNTAX_TREE =
-            "SELECT json_serialize_sql(?::VARCHAR, skip_null := true, skip_empty := true,"
-                    + " skip_default := true)";
-
     private DuckSetup() {}
 
     /// Sets a new database up, before its configuration is locked.

@@ -41,6 +41,26 @@ class DuckInstancesTest {
         }
     }
 
+    @Test
+    void lackOfMemoryIsNoMistakeInAStatement() throws SQLException {
+        String sql = "SELECT " + "coalesce(a, b), ".repeat(20) + "c FROM t";
+        int refused = 0;
+        try (var connection =
+                DriverManager.getConnection("jdbc:duckdb:", DuckInstances.properties(limits()))) {
+            String tree = DuckParser.parse(connection, sql);
+            for (int kilobytes = 200; kilobytes > 0; kilobytes -= 2) {
+                try (var statement = connection.createStatement()) {
+                    statement.execute("SET memory_limit = '%dKB'".formatted(kilobytes));
+                    assertThat(DuckParser.parse(connection, sql)).isEqualTo(tree);
+                } catch (SQLException e) {
+                    assertThat(DuckErrors.isOutOfMemory(e)).as(e.getMessage()).isTrue();
+                    refused += String.valueOf(e.getMessage()).contains("error_type") ? 1 : 0;
+                }
+            }
+        }
+        assertThat(refused).as("times that the parser itself had no memory").isPositive();
+    }
+
     private DuckDatabase.Limits limits() {
         return new DuckDatabase.Limits(folder, 64 << 20, 1);
     }

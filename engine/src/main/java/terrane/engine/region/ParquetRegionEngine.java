@@ -14,7 +14,7 @@ import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
 import terrane.core.table.TableSchema;
 import terrane.duckdb.DuckDatabase;
-import terrane.duckdb.DuckSetup;
+import terrane.duckdb.DuckParser;
 import terrane.engine.compaction.RowSieve;
 import terrane.engine.memtable.MemtableSnapshot;
 import terrane.engine.scan.AggregateScanner;
@@ -141,15 +141,7 @@ public final class ParquetRegionEngine implements RegionEngine {
     @Override
     public String parse(String sql) throws InterruptedException {
         try (var session = duck.session()) {
-            return session.run(() -> {
-                try (var statement = session.connection().prepareStatement(DuckSetup.SYNTAX_TREE)) {
-                    statement.setString(1, sql);
-                    try (var result = statement.executeQuery()) {
-                        result.next();
-                        return result.getString(1);
-                    }
-                }
-            });
+            return session.run(() -> DuckParser.parse(session.connection(), sql));
         }
     }
 

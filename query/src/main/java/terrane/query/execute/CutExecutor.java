@@ -83,18 +83,21 @@ public final class CutExecutor {
             return false;
         }
         String check = relations.prepare(guess.check());
-        boolean isRight =
-                session.run(() -> {
-                    try (var statement = session.statement();
-                            var rows = statement.executeQuery(check)) {
-                        return rows.next() && rows.getBoolean(1);
-                    }
-                });
+        boolean isRight = session.withEnoughMemory(_ -> holds(check, session));
         if (!isRight && !guess.hasSecondTry() && source.isExact()) {
             throw TerraneException.rejected(
                     ErrorCode.UNSUPPORTED, "too few of its first rows meet a condition of DuckDB");
         }
         return isRight;
+    }
+
+    private static boolean holds(String check, DuckSession session) throws InterruptedException {
+        return session.run(() -> {
+            try (var statement = session.statement();
+                    var rows = statement.executeQuery(check)) {
+                return rows.next() && rows.getBoolean(1);
+            }
+        });
     }
 
     /// Makes all relations, unless one needs a percentile that is not exact yet. Each round asks
@@ -120,7 +123,9 @@ public final class CutExecutor {
             var ready = new ArrayList<CutSelect.Piece>();
             for (var piece : pieces) {
                 if (piece.givens().stream().allMatch(given -> isReady(given.query(), done))) {
-                    ready.add(PieceConstants.fill(piece, session, relations));
+                    ready.add(
+                            session.withEnoughMemory(
+                                    _ -> PieceConstants.fill(piece, session, relations)));
                 }
             }
             if (!source.isExact()) {

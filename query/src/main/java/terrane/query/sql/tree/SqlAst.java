@@ -2,8 +2,8 @@ package terrane.query.sql.tree;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
+import terrane.duckdb.DuckParser;
 import terrane.duckdb.DuckSession;
-import terrane.duckdb.DuckSetup;
 import terrane.query.sql.lex.SqlPosition;
 
 import tools.jackson.core.StreamReadConstraints;
@@ -43,7 +43,7 @@ public final class SqlAst {
     }
 
     static String json(DuckSession session, String sql) throws InterruptedException {
-        return session.run(() -> scalar(session, DuckSetup.SYNTAX_TREE, sql));
+        return session.run(() -> DuckParser.parse(session.connection(), sql));
     }
 
     /// As [#parse], but returns the node of the query.
