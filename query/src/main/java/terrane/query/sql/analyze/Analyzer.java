@@ -180,6 +180,7 @@ public final class Analyzer {
         var having = named.in(named.scope().withHiding(ungrouped(select, aliases)));
         select.having().forEach(condition -> expression(condition, having));
         if (!select.isRange()) {
+            HavingKeys.aggregate(select, site);
             analysis.noteSelect(select, named);
             return () -> items.ofSelect(select, fields, scope);
         }

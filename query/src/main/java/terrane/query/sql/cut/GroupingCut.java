@@ -129,6 +129,13 @@ final class GroupingCut {
                 changes.add(() -> item.nameAs(heading));
             }
         }
+        if (select.isGroupedByAll()) {
+            // DuckDB groups by these columns too.
+            select.having().stream()
+                    .flatMap(this::columnsBesideAggregates)
+                    .filter(name -> !Trees.hasAlias(name, select))
+                    .forEach(name -> keys.require(source.resolve(name)));
+        }
         Trees.results(select).stream()
                 .filter(each -> !SelectNames.isAll(each.node()))
                 .forEach(this::cutAggregates);

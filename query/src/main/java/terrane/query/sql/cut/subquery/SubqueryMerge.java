@@ -1,6 +1,7 @@
 package terrane.query.sql.cut.subquery;
 
 import terrane.query.plan.TableScan;
+import terrane.query.sql.analyze.TableReference;
 import terrane.query.sql.cut.relation.CutScope;
 import terrane.query.sql.cut.relation.FlatRelation;
 import terrane.query.sql.cut.relation.Projection;
@@ -11,6 +12,7 @@ import terrane.query.sql.tree.QueryNode;
 import terrane.query.sql.tree.RelationNode;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -80,6 +82,9 @@ public final class SubqueryMerge {
             }
         }
         select.replaceItems(items);
+        if (select.node().path("group_sets").size() > 1 && !keepsKeysApart()) {
+            return Optional.empty();
+        }
         var headings = items.stream().map(this::heading).toList();
         var expressions =
                 Stream.of(Trees.results(select), select.groups(), Trees.conjuncts(select))
@@ -108,6 +113,32 @@ public final class SubqueryMerge {
         conditions.forEach(condition -> Trees.addCondition(select, condition));
         select.node().set("from_table", inner.select().from().node());
         return Optional.of(select);
+    }
+
+    /// Grouping sets make one key null and not another, and DuckDB knows a key by its text. So no
+    /// two keys may be computed from one column.
+    private boolean keepsKeysApart() {
+        var taken = new HashSet<String>();
+        return Stream.concat(Trees.results(select).stream(), select.groups().stream())
+                .flatMap(this::namesBesideAggregates)
+                .flatMap(name -> place(name.path()).stream())
+                .distinct()
+                .flatMap(place -> inner.valueAt(place, scope).stream())
+                .flatMap(value ->
+                        Trees.parts(value)
+                                .filter(Trees::isName)
+                                .map(name -> TableReference.lower(name.path().getLast()))
+                                .distinct())
+                .allMatch(taken::add);
+    }
+
+    private Stream<Expr> namesBesideAggregates(Expr part) {
+        if (Trees.isAggregate(part, scope.functions())) {
+            return Stream.empty();
+        }
+        return Trees.isName(part)
+                ? Stream.of(part)
+                : part.operands().stream().flatMap(this::namesBesideAggregates);
     }
 
     /// A column is headed as the subquery spells it.
