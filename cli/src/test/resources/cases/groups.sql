@@ -33,6 +33,25 @@ SELECT m, count(*) FROM t GROUP BY ALL HAVING v > 0 AND m = 'x';
 | x | 1 |
 | x | 1 |
 
+-- A key in HAVING is that key, although an alias hides its column.
+SELECT floor(v / 4) AS v, count(*) FROM t GROUP BY 1 HAVING floor(v / 4) >= 1;
+| 1.0 | 1 |
+| 2.0 | 1 |
+
+SELECT to_char(ts, 'HH24') AS ts, count(*) FROM t GROUP BY to_char(ts, 'HH24')
+HAVING to_char(ts, 'HH24') = '01' AND ts = '01';
+| 01 | 3 |
+
+SELECT floor(v / 4) AS band, sum(v) AS v FROM t GROUP BY band HAVING floor(v / 4) = 0 AND v = 3;
+| 0.0 | 3.0 |
+
+SELECT v * 10 AS v FROM t GROUP BY ROLLUP (v * 10) HAVING coalesce(v * 10, 0) < 20;
+| 10.0 |
+| NULL |
+
+SELECT v * 10 AS v, count(*) FROM t GROUP BY ALL HAVING v * 10 = 20 AND geomean(t.v * 10) > 0;
+| 20.0 | 1 |
+
 -- Keys of a ROLLUP that a view computes from one column.
 CREATE VIEW pairs AS SELECT t.k, t.k AS same, upper(t.k) AS big FROM t JOIN t u USING (ts);
 

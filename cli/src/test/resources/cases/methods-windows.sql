@@ -120,7 +120,7 @@ SELECT sum(i), avg(i), sum(DISTINCT i), avg(i) FILTER (false) FROM (VALUES (INTE
 -- A constant key makes no group without rows, and in HAVING an alias may hide a column.
 SELECT 'x' AS c, count(*) FROM (SELECT v FROM m WHERE v > 1000 UNION ALL SELECT v FROM m WHERE v > 1000) GROUP BY 1;
 
-SELECT v + 1 AS v, count(*) FROM (SELECT v FROM m WHERE v < 5 UNION ALL SELECT v FROM m WHERE v < 5) GROUP BY v + 1 HAVING v + 1 > 5;
+SELECT v + 1 AS v, count(*) FROM (SELECT v FROM m WHERE v < 5 UNION ALL SELECT v FROM m WHERE v < 5) GROUP BY v + 1 HAVING v + 1 > 4;
 | 5 | 2 |
 
 -- Null and the empty text are two partitions.

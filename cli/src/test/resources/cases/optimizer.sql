@@ -79,3 +79,11 @@ SELECT k FROM t WHERE date_trunc('hour', day) = '2024-02-03';
 
 SELECT k FROM t WHERE date_trunc('second', day) > '2024-02-03';
 | b |
+
+-- A join whose columns nothing reads still repeats rows.
+SELECT DISTINCT k FROM (SELECT t.k FROM t LEFT JOIN t u ON t.n <= u.n ORDER BY 1 LIMIT 3);
+| a |
+
+SELECT DISTINCT k FROM (SELECT t.k, row_number() OVER (ORDER BY t.k) r FROM t LEFT JOIN t u ON t.n <= u.n)
+WHERE r = 3;
+| a |

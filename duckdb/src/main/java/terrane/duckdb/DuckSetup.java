@@ -19,9 +19,9 @@ public final class DuckSetup {
                     "SET TimeZone = 'UTC'",
                     "SET default_null_order = 'nulls_last_on_asc_first_on_desc'",
                     "SET order_by_non_integer_literal = true",
-                    // The first mixes columns up when it turns `sum(x) OVER (PARTITION BY …)` into
-                    // a join. The second can drop a LIMIT (decision 0105).
-                    "SET disabled_optimizers = 'window_self_join, statistics_propagation'",
+                    // Each gives wrong answers (decisions 0105 and 0135).
+                    "SET disabled_optimizers = 'window_self_join, statistics_propagation,"
+                            + " join_elimination'",
                     // It would compare all pairs of rows if it wrongly expects few on the left.
                     "SET asof_loop_join_threshold = 0",
                     // DuckDB ends the process if its stack is full; bin/terrane gives it 8 MiB.

@@ -158,6 +158,7 @@ public final class Analyzer {
         if (hasSplitKeys) {
             usingJoins.expandStars(select, scope.sources());
         }
+        HavingKeys.uncover(select, site);
         var fields = new ArrayList<Field>();
         var aliases = new ArrayList<Field>();
         for (var item : select.items()) { // an item sees the aliases before it

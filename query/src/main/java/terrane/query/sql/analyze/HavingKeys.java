@@ -9,11 +9,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Keeps the groups of `GROUP BY ALL` whole. DuckDB also groups by each column that HAVING reads
-/// beside aggregates, even within a key: with `HAVING hour > …`, each time would be a group. So
-/// such a key becomes an aggregate there.
+/// Makes a computed key of the groups mean that key in HAVING, mostly by writing it as an
+/// aggregate.
 final class HavingKeys {
     private final QueryNode select;
     private final Site site;
@@ -24,7 +24,74 @@ final class HavingKeys {
         this.site = site;
     }
 
-    /// After the rules of the items and of HAVING.
+    /// In `SELECT v * 10 AS v … GROUP BY 1 HAVING v * 10 > 5`, DuckDB would take the alias for the
+    /// column, and multiply twice. Call this before the rules.
+    ///
+    /// @param site sees no aliases of the SELECT
+    static void uncover(QueryNode select, Site site) {
+        if (!select.isRange()) {
+            select.having().forEach(new HavingKeys(select, site)::uncover);
+        }
+    }
+
+    private void uncover(Expr part) {
+        if (part.is(Kind.COLUMN_REF) || !hasHiddenColumn(part)) {
+            return;
+        }
+        var own = canonical(part);
+        if (select.groups().stream().map(this::group).map(this::canonical).noneMatch(own::equals)) {
+            if (!isClosed(part)) {
+                part.operands().forEach(this::uncover);
+            }
+        } else if (select.node().path("group_sets").size() <= 1) {
+            site.replace(part, Expr.call("min", Expr.of(part.node().deepCopy())));
+        } else {
+            // A key is null in the sets that lack it.
+            select.items().stream()
+                    .filter(item -> canonical(item).equals(own))
+                    .flatMap(item -> item.alias().stream())
+                    .map(alias -> Expr.column(List.of(alias)))
+                    .filter(name -> !isGrouped(name))
+                    .findFirst()
+                    .ifPresent(name -> site.replace(part, name));
+        }
+    }
+
+    private boolean hasHiddenColumn(Expr part) {
+        return part.is(Kind.COLUMN_REF)
+                ? aliased(part, select.items()).isPresent()
+                        && site.isColumn(part)
+                        && !isGrouped(part)
+                : part.operands().stream().anyMatch(this::hasHiddenColumn);
+    }
+
+    private boolean isGrouped(Expr column) {
+        return select.groups().stream()
+                .map(this::group)
+                .map(this::canonical)
+                .anyMatch(canonical(column)::equals);
+    }
+
+    /// What a position or an alias in GROUP BY stands for.
+    private Expr group(Expr written) {
+        var items = select.items();
+        return IntStream.range(0, items.size())
+                .takeWhile(i -> !items.get(i).has(Kind.STAR))
+                .filter(i -> written.digits().equals(Optional.of(Integer.toString(i + 1))))
+                .mapToObj(items::get)
+                .findFirst()
+                .or(() -> aliased(written, items).filter(_ -> !site.isColumn(written)))
+                .orElse(written);
+    }
+
+    /// Whether it may be an aggregate, or has names of its own.
+    private boolean isClosed(Expr part) {
+        return part.isLambda() || (part.is(Kind.FUNCTION) && !isOfOneRow(part));
+    }
+
+    /// With `GROUP BY ALL`, DuckDB also groups by each column that HAVING reads beside aggregates,
+    /// even within a key: with `HAVING hour > …`, each time would be a group. Call this after the
+    /// rules.
     ///
     /// @param site sees no aliases of the SELECT
     static void aggregate(QueryNode select, Site site) {
@@ -34,7 +101,7 @@ final class HavingKeys {
     }
 
     private void aggregate(Expr part) {
-        if (site.binder().functions().aggregates().contains(part.function()) || part.isLambda()) {
+        if (isClosed(part)) {
             return;
         }
         aliased(part, select.items())
