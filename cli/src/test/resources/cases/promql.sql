@@ -22,6 +22,9 @@ PROMQL FROM 14m TO 16m STEP 2m requests_total{job="db"};
 PROMQL FROM 0 TO 5m STEP 1m up;
 | up{job="api"} | 1 | 1 | 1 | 0 | _ | _ |
 
+PROMQL AT 5m absent(nope{a=~"x|y", a="x", b="x", b=~"x|y"});
+| {a="x"} | 1 |
+
 PROMQL AT 5m absent(up{job="api"});
 | {job="api"} | 1 |
 

@@ -5,6 +5,7 @@ import terrane.query.promql.PromExpr.Selection;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -142,9 +143,10 @@ public final class LabelFunctions {
     public static Labels ofAbsent(PromExpr argument) {
         var labels = new HashMap<String, String>();
         if (argument instanceof Selection selection) {
+            var equal = new HashSet<String>();
             for (var matcher : selection.matchers()) {
-                labels.merge(
-                        matcher.name(), matcher.isEquality() ? matcher.value() : "", (_, _) -> "");
+                boolean isFirst = matcher.isEquality() && equal.add(matcher.name());
+                labels.put(matcher.name(), isFirst ? matcher.value() : "");
             }
         }
         labels.remove(Labels.NAME);
