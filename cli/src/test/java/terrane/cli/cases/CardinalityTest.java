@@ -135,6 +135,22 @@ class CardinalityTest {
                     .containsExactlyInAnyOrder(
                             "| series_tables | up | job | 2 | 1 | 0 |",
                             "| series_tables | up | pod | 2 | 2 | 1 |");
+
+            new PromCommands(session).load("LOAD EVERY 1m down{job=\"api\"} 1");
+            session.execute(
+                    "INSERT INTO down (job, greptime_timestamp, greptime_value) VALUES ('api',"
+                            + " now(), 1)");
+            var ofOne = "(" + query + " AND table_name = '%s')";
+            assertThat(
+                            session.run(
+                                            "SELECT m.series, l.series FROM %s m, %s l"
+                                                    .formatted(
+                                                            ofOne.formatted(
+                                                                    "metric_statistics", "up"),
+                                                            ofOne.formatted(
+                                                                    "label_statistics", "down")))
+                                    .rows())
+                    .containsExactly("| 2 | 1 |");
         }
     }
 

@@ -11,20 +11,21 @@ import terrane.query.sql.system.VirtualRow;
 import terrane.query.sql.system.choice.TableChoice;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
 /// The rows of `metric_statistics` and `label_statistics` for one query: the last hour of the
-/// metrics that the client may read, in the databases that it asks about.
+/// metrics that the client may read, if it asks about them.
 final class CardinalityTables {
     private final SelectRunner runner;
     private final SelectRunner.Sources sources;
     private final Session session;
     private final Clock clock;
 
-    /// By database. A query that reads both tables counts once.
-    private final Map<String, Cardinality> counted = new TreeMap<>();
+    /// By the chosen names and by database. A query that reads all of both tables counts once.
+    private final Map<TableChoice, Map<String, Cardinality>> countedOfNames = new HashMap<>();
 
     CardinalityTables(
             SelectRunner runner, SelectRunner.Sources sources, Session session, Clock clock) {
@@ -72,6 +73,8 @@ final class CardinalityTables {
     private Map<String, Cardinality> count(TableChoice choice) throws InterruptedException {
         long length = Cardinality.PERIOD.toMillis();
         var period = new TimeRange(clock.now().toEpochMilli() - length, PromValues.MILLIS_MAX);
+        var names = choice.only(TableChoice.WithNames.class);
+        var counted = countedOfNames.computeIfAbsent(names, _ -> new TreeMap<>());
         var databases =
                 sources.cache().all().stream()
                         .filter(Table::isPhysical)
@@ -90,7 +93,13 @@ final class CardinalityTables {
                         runner.inTurn(
                                 memory,
                                 session,
-                                () -> store.count(selector, period, length, memory)));
+                                () ->
+                                        store.count(
+                                                selector,
+                                                name -> names.has(name, 0),
+                                                period,
+                                                length,
+                                                memory)));
             }
         }
         return counted;

@@ -35,6 +35,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// Has the leaders of regions compute the fragments of one PromQL query. If a region moves
@@ -253,10 +254,15 @@ public final class RegionMetricStore implements MetricStore {
 
     /// Counts the series of the logical tables that a selector matches, however many these are.
     ///
+    /// @param isCounted chooses among them
     /// @param period in milliseconds
     /// @param earlierMillis the length of the period before it, to which it is compared
     public Cardinality count(
-            List<LabelMatcher> matchers, TimeRange period, long earlierMillis, QueryMemory memory)
+            List<LabelMatcher> matchers,
+            Predicate<TableName> isCounted,
+            TimeRange period,
+            long earlierMillis,
+            QueryMemory memory)
             throws InterruptedException {
         sources.level().require(FormatLevel.SERIES, "counting series");
         refresh();
@@ -265,7 +271,8 @@ public final class RegionMetricStore implements MetricStore {
                         new TimeRange(period.from() - earlierMillis, period.to()), period.from());
 
         var cardinality = new Cardinality();
-        for (var some : CountedMetrics.divide(catalog.candidates(matchers), sources.cache())) {
+        var metrics = catalog.candidates(matchers).filter(each -> isCounted.test(each.name()));
+        for (var some : CountedMetrics.divide(metrics, sources.cache())) {
             var targets = MetricCatalog.targets(some, matchers, sources.cache());
             read(plan(targets, matchers, task), memory).forEach(cardinality::add);
         }

@@ -72,7 +72,10 @@ record TsdbStatusApi(QueryService queries) {
                 (store, memory) ->
                         PrometheusApi.success(
                                 call,
-                                status(store.count(matchers, period, end - start, memory), limit)));
+                                status(
+                                        store.count(
+                                                matchers, _ -> true, period, end - start, memory),
+                                        limit)));
     }
 
     private static Status status(Cardinality found, long limit) {
