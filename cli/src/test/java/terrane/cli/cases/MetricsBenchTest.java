@@ -23,7 +23,16 @@ class MetricsBenchTest {
     }
 
     @Test
-    void soDoNativeHistograms(CaseCluster cluster) throws Exception {
+    void samplesGoOnUnderLoad(CaseCluster cluster) throws Exception {
+        try (var session = cluster.open("loaded_bench")) {
+            run(cluster, "loaded_bench", "--series 500 --range 2m --long-windows --under-load");
+            assertThat(session.run("SELECT count(*) > 12 FROM up").rows())
+                    .containsExactly("| true |");
+        }
+    }
+
+    @Test
+    void nativeHistogramsArrive(CaseCluster cluster) throws Exception {
         try (var session = cluster.open("histogram_bench")) {
             run(cluster, "histogram_bench", "--series 50 --histograms");
             assertThat(
@@ -38,7 +47,7 @@ class MetricsBenchTest {
     }
 
     @Test
-    void soDoTheSeriesOfPods(CaseCluster cluster) throws Exception {
+    void seriesOfPodsArrive(CaseCluster cluster) throws Exception {
         try (var session = cluster.open("pod_bench")) {
             run(cluster, "pod_bench", "--series 1000 --pods");
             assertThat(

@@ -35,6 +35,16 @@ record Fleet(List<HostSeries> series, int hosts, int scrapes, int churnPercent, 
         return end.toEpochMilli() - (scrapes - scrape) * interval + place * interval / hosts;
     }
 
+    /// The same hosts, once so many scrapes of each are written.
+    Fleet after(int written) {
+        return new Fleet(
+                series,
+                hosts,
+                written,
+                churnPercent,
+                end.plus(INTERVAL.multipliedBy(written - scrapes)));
+    }
+
     Duration length() {
         return INTERVAL.multipliedBy(scrapes);
     }

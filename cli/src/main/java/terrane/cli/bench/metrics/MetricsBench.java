@@ -16,8 +16,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorCompletionService;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 
 /// Writes the samples of a fleet to a server as fast as it takes them, and asks queries of them.
 final class MetricsBench {
@@ -27,7 +29,15 @@ final class MetricsBench {
     private static final Duration WRITE_TIMEOUT = Duration.ofMinutes(1);
 
     private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(5);
-    private static final Duration RANGE_MAX = Duration.ofHours(1);
+
+    /// What a dashboard shows by default.
+    static final Duration RANGE = Duration.ofHours(1);
+
+    private static final int STEPS_MAX = 240;
+
+    /// Some servers show a new series only after some seconds.
+    private static final int HIDDEN_SCRAPES = 20;
+
     private static final int ERROR_CHARS_MAX = 500;
 
     private final Fleet fleet;
@@ -66,13 +76,17 @@ final class MetricsBench {
                 writerCpuNanos.add(writers.take().get());
             }
         } catch (ExecutionException e) {
-            throw e.getCause() instanceof TerraneException known
-                    ? known
-                    : new IllegalStateException("a writer failed", e.getCause());
+            throw failure(e, "a writer failed");
         } finally {
             threads.shutdownNow();
         }
         return Duration.ofNanos(clock.nanos() - began);
+    }
+
+    private static RuntimeException failure(ExecutionException e, String text) {
+        return e.getCause() instanceof TerraneException known
+                ? known
+                : new IllegalStateException(text, e.getCause());
     }
 
     /// @return the processor time that it took
@@ -86,7 +100,7 @@ final class MetricsBench {
             for (int place = connection; place < fleet.hosts(); place += senders.connections) {
                 writer.scrape(place, scrape);
             }
-            if (connection == 0 && clock.passed(nextLine)) {
+            if (connection == 0 && scrape < fleet.scrapes() && clock.passed(nextLine)) {
                 progress.accept("written: %d of %d scrapes".formatted(scrape + 1, fleet.scrapes()));
                 nextLine = clock.nanosAfter(PROGRESS_INTERVAL);
             }
@@ -129,20 +143,54 @@ final class MetricsBench {
         return Duration.ofNanos(writerCpuNanos.sum());
     }
 
-    /// Asks the queries of a resource one after the other, over the last hour, in each round for
-    /// another host.
-    MetricsReport.Queries ask(String file, int rounds) {
+    /// Asks the queries of a resource one after the other, in each round for another host.
+    ///
+    /// @param range before the last sample that they show
+    MetricsReport.Queries ask(String file, int rounds, Duration range) {
+        return ask(file, rounds, range, fleet::scrapes);
+    }
+
+    /// As [#ask], while further scrapes are written as fast as the server takes them.
+    MetricsReport.UnderLoad askUnderLoad(String file, int rounds, Duration range, Senders senders)
+            throws InterruptedException {
+        var written = new AtomicInteger(fleet.scrapes());
+        var reader = Threads.nativePool("bench-reader", 1);
+        try {
+            long began = clock.nanos();
+            var queries = reader.submit(() -> ask(file, rounds, range, written::get));
+            do {
+                var _ = write(written.get(), written.get() + 1, senders);
+                written.incrementAndGet();
+            } while (!queries.isDone());
+            long samples = fleet.activeSeries() * (written.get() - fleet.scrapes());
+            return new MetricsReport.UnderLoad(
+                    queries.get(), samples * 1e9 / (clock.nanos() - began));
+        } catch (ExecutionException e) {
+            throw failure(e, "a reader failed");
+        } finally {
+            reader.shutdownNow();
+        }
+    }
+
+    /// @param written how many scrapes the server has at the moment
+    private MetricsReport.Queries ask(
+            String file, int rounds, Duration range, IntSupplier written) {
         var queries = HostSeries.lines(file);
-        long end = fleet.end().getEpochSecond();
-        long start = end - Math.min(RANGE_MAX.toSeconds(), fleet.length().toSeconds());
-        var times = "start=%d&end=%d&step=%d".formatted(start, end, Fleet.INTERVAL.toSeconds());
         var millis = new ArrayList<Double>();
         var errors = new ArrayList<String>();
         for (int round = 0; round < rounds; round++) {
-            long host = fleet.host((int) (round * 37L % fleet.hosts()), fleet.scrapes() - 1);
+            var now = fleet.after(written.getAsInt());
+            long end = now.end().getEpochSecond();
+            long seconds = Math.min(range.toSeconds(), now.length().toSeconds());
+            long step = Math.max(Fleet.INTERVAL.toSeconds(), seconds / STEPS_MAX);
+            var times = "start=%d&end=%d&step=%d".formatted(end - seconds, end, step);
+            int shown = Math.max(fleet.scrapes(), now.scrapes() - HIDDEN_SCRAPES);
+            long host = fleet.host((int) (round * 37L % fleet.hosts()), shown - 1);
             long began = clock.nanos();
             for (var template : queries) {
-                var query = template.replace("$host", "instance=\"" + Fleet.instance(host) + '"');
+                var query =
+                        template.replace("$host", "instance=\"" + Fleet.instance(host) + '"')
+                                .replace("$range", seconds + "s");
                 var response = client.query("query_range", query, times);
                 if (!response.isSuccessful()) {
                     errors.add(query + ": " + error(response));

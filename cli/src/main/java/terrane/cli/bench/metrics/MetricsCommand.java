@@ -118,6 +118,24 @@ public final class MetricsCommand implements Callable<Integer> {
     private int rounds;
 
     @Option(
+            names = "--range",
+            paramLabel = "TIME",
+            defaultValue = "1h",
+            description =
+                    "how much time the queries show, in up to 240 steps; default ${DEFAULT-VALUE}")
+    private String range = "";
+
+    @Option(
+            names = "--long-windows",
+            description = "also ask queries whose windows are as long as that range")
+    private boolean longWindows;
+
+    @Option(
+            names = "--under-load",
+            description = "at the end, ask the dashboard again while further samples are written")
+    private boolean underLoad;
+
+    @Option(
             names = "--histograms",
             description =
                     "each host has 24 native histograms and one gauge instead, and the queries ask"
@@ -147,10 +165,21 @@ public final class MetricsCommand implements Callable<Integer> {
         if (histograms && pods) {
             throw invalid("give either --histograms or --pods");
         }
+        if (longWindows && (histograms || pods)) {
+            throw invalid(
+                    "--long-windows needs the usual series; leave out --histograms and --pods");
+        }
+        if (range().compareTo(Duration.ofMinutes(1)) < 0) {
+            throw invalid("--range must be at least 1m, not " + range);
+        }
         var _ = Durations.parse("--pause", pause);
         var report = writeUrl == null && queryUrl == null ? ofCluster() : ofUrls();
         System.out.println(json ? report.json() : report.text());
         return report.isClean() ? ExitCode.OK : ExitCode.FAILED;
+    }
+
+    private Duration range() {
+        return Durations.parse("--range", range);
     }
 
     private static void check(String option, int least, int value, int most) {
@@ -186,7 +215,7 @@ public final class MetricsCommand implements Callable<Integer> {
             var bench = new MetricsBench(fleet, client, clock, System.err::println);
             var load = bench.write(0, samples, senders());
             clock.sleep(Durations.parse("--pause", pause));
-            return ask(bench, fleet, load);
+            return ask(bench, fleet, load).with(askUnderLoad(bench), null);
         }
     }
 
@@ -228,13 +257,21 @@ public final class MetricsCommand implements Callable<Integer> {
         var report = ask(bench, fleet, load);
         long residentBytes = ClusterMeter.residentBytes();
         ClusterMeter.settle(sql, DATABASE);
-        return report.with(
+        var costs =
                 new MetricsReport.Costs(
                         cpu.toNanos() / 1e3 / report.samples(),
                         residentBytes,
                         (ClusterMeter.logBytes(datanodes) - logBytes)
                                 / (fleet.activeSeries() * (samples - first)),
-                        (ClusterMeter.fileBytes(datanodes) - fileBytes) / report.samples()));
+                        (ClusterMeter.fileBytes(datanodes) - fileBytes) / report.samples());
+        return report.with(askUnderLoad(bench), costs);
+    }
+
+    private MetricsReport.@Nullable UnderLoad askUnderLoad(MetricsBench bench)
+            throws InterruptedException {
+        return underLoad
+                ? bench.askUnderLoad(resource("dashboard.promql"), rounds, range(), senders())
+                : null;
     }
 
     private String resource(String name) {
@@ -252,8 +289,9 @@ public final class MetricsCommand implements Callable<Integer> {
     }
 
     private MetricsReport ask(MetricsBench bench, Fleet fleet, Duration load) {
-        var dashboard = bench.ask(resource("dashboard.promql"), rounds);
-        var whole = bench.ask(resource("fleet.promql"), rounds);
+        var dashboard = bench.ask(resource("dashboard.promql"), rounds, range());
+        var whole = bench.ask(resource("fleet.promql"), rounds, range());
+        var windows = longWindows ? bench.ask("windows.promql", rounds, range()) : null;
         long count = fleet.activeSeries() * samples;
         double seconds = load.toNanos() / 1e9;
         return new MetricsReport(
@@ -266,6 +304,8 @@ public final class MetricsCommand implements Callable<Integer> {
                 bench.missingSamples(),
                 dashboard,
                 whole,
+                windows,
+                null,
                 null);
     }
 }

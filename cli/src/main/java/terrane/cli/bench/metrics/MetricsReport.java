@@ -15,6 +15,7 @@ import java.util.Locale;
 /// @param repeatedRequests how often the server told a writer to send its request again
 /// @param missingSamples of one metric that the server does not return; negative if it returns more
 ///   than were written
+/// @param longWindows null unless asked for; so is `underLoad`
 /// @param cluster null unless the benchmark has started the cluster
 record MetricsReport(
         long series,
@@ -26,7 +27,12 @@ record MetricsReport(
         long missingSamples,
         Queries dashboard,
         Queries fleet,
+        @Nullable Queries longWindows,
+        @Nullable UnderLoad underLoad,
         @Nullable Costs cluster) {
+
+    /// The dashboard while further samples are written, and their rate meanwhile.
+    record UnderLoad(Queries dashboard, double samplesPerSecond) {}
 
     /// @param count of the queries in a round
     /// @param roundMillis what each round took
@@ -57,7 +63,7 @@ record MetricsReport(
             double logBytesPerSample,
             double diskBytesPerSample) {}
 
-    MetricsReport with(Costs costs) {
+    MetricsReport with(@Nullable UnderLoad loaded, @Nullable Costs costs) {
         return new MetricsReport(
                 series,
                 allSeries,
@@ -68,11 +74,17 @@ record MetricsReport(
                 missingSamples,
                 dashboard,
                 fleet,
+                longWindows,
+                loaded,
                 costs);
     }
 
     boolean isClean() {
-        return missingSamples == 0 && dashboard.failed == 0 && fleet.failed == 0;
+        return missingSamples == 0
+                && dashboard.failed == 0
+                && fleet.failed == 0
+                && (longWindows == null || longWindows.failed == 0)
+                && (underLoad == null || underLoad.dashboard.failed == 0);
     }
 
     String json() {
@@ -87,6 +99,13 @@ record MetricsReport(
         lines.add(line("missing", "%,d samples of one metric", missingSamples));
         lines.add(line("a host's dashboard", "%s", dashboard.text()));
         lines.add(line("the whole fleet", "%s", fleet.text()));
+        if (longWindows != null) {
+            lines.add(line("long windows", "%s", longWindows.text()));
+        }
+        if (underLoad != null) {
+            lines.add(line("under load", "%s", underLoad.dashboard.text()));
+            lines.add(line("samples/s meanwhile", "%,.0f", underLoad.samplesPerSecond));
+        }
         if (cluster != null) {
             lines.add(line("CPU", "%.2f µs per sample", cluster.cpuMicrosPerSample));
             lines.add(line("resident memory", "%,d MiB", cluster.residentBytes >> 20));

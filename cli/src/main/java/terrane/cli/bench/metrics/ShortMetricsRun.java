@@ -37,8 +37,8 @@ public final class ShortMetricsRun {
             ClusterMeter.settle(sql, DATABASE);
             var _ = bench.write(SCRAPES / 2, SCRAPES, SENDERS);
             int failed =
-                    bench.ask("dashboard.promql", ROUNDS).failed()
-                            + bench.ask("fleet.promql", ROUNDS).failed();
+                    bench.ask("dashboard.promql", ROUNDS, MetricsBench.RANGE).failed()
+                            + bench.ask("fleet.promql", ROUNDS, MetricsBench.RANGE).failed();
             long missing = bench.missingSamples();
             lines.accept(
                     "metrics: %d queries failed, %d samples missing".formatted(failed, missing));
