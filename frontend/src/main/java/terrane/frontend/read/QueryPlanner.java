@@ -289,6 +289,7 @@ public final class QueryPlanner {
         if (!analyzed.readsOnlyTables()) {
             var _ = notOnDatanodes(NOT_ONLY_TABLES, excluded);
         }
+        planner.check(analyzed);
         boolean mayRewrite = !DIRECT_SCAN_OFF.equals(excluded.get(Method.PUSHDOWN));
         var plan = planner.plan(mayRewrite ? planner.withoutUnusedColumns(analyzed) : analyzed);
         var remote = onDatanodes(plan, excluded);

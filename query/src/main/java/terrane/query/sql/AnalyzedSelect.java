@@ -40,6 +40,7 @@ public final class AnalyzedSelect {
 
     private final boolean readsSession;
 
+    volatile boolean isChecked;
     volatile @Nullable SelectPlan printed;
     final Map<ScanAbility, ParsedQuery<CutSelect>> cuts = new ConcurrentHashMap<>();
     volatile @Nullable ParsedQuery<TimeLimit> timeLimit;

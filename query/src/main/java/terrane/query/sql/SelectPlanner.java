@@ -123,6 +123,22 @@ public final class SelectPlanner {
         return new SelectPlan(sql, plan.scans(), plan.virtual(), plan.tql(), plan.isReadOnce());
     }
 
+    /// Finds the mistakes that need no rows, before a datanode fetches files for the statement.
+    ///
+    /// @throws TerraneException.Rejected as DuckDB words it
+    public void check(AnalyzedSelect select) throws InterruptedException {
+        if (!select.isChecked
+                && select.readsOnlyTables()
+                && bind(select.scans(), (_, describer) -> describer.columns(select.root().copy()))
+                        .isEmpty()) {
+            var plan = plan(select);
+            try (var session = database.session(database.clock().nanosAfter(TIMEOUT))) {
+                var _ = session.run(() -> check(session, plan));
+            }
+        }
+        select.isChecked = true;
+    }
+
     /// The first half of planning. It takes and throws what the whole does.
     public AnalyzedSelect analyze(
             String sql, String schema, ZoneId zone, TableLookup tables, SessionVariables variables)

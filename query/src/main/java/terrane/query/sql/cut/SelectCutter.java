@@ -91,7 +91,8 @@ public final class SelectCutter {
         unless(tree.findValue("cte_name") == null, "it is recursive");
         var root = QueryNode.root(tree);
         // A mistake, such as a name of two relations, could vanish with a part that is removed.
-        unless(hasOneRelation(root) || typeAlone(root.copy()).isPresent(), "DuckDB refuses it");
+        // A misspelled one would be found only after the scans.
+        unless(hasKnownNames(root) || typeAlone(root.copy()).isPresent(), "DuckDB refuses it");
         inline(root.node(), CommonTables.NONE, tree);
         readOnce = CommonTables.readOnce(root);
         cutQuery(
@@ -101,10 +102,22 @@ public final class SelectCutter {
         return parts.assemble(root, binder, describer::print);
     }
 
-    /// Whether it has neither a subquery nor a join.
-    private static boolean hasOneRelation(QueryNode root) {
-        return QueryNode.within(root.node()).size() == 1
-                && root.from().kind() != RelationNode.Kind.JOIN;
+    /// Whether it has neither a subquery nor a join, and only known functions, columns and aliases.
+    private boolean hasKnownNames(QueryNode root) {
+        var table =
+                Optional.of(root)
+                        .filter(_ -> QueryNode.within(root.node()).size() == 1)
+                        .flatMap(_ -> FlatRelation.of(root.from(), scans, binder));
+        return table.isPresent()
+                && root.node().findParents("function_name").stream()
+                        .map(call -> Expr.of(call).function())
+                        .allMatch(binder.functions().parameters()::containsKey)
+                && root.node().findParents("column_names").stream()
+                        .map(Expr::of)
+                        .allMatch(name ->
+                                table.get().storedAt(name).isPresent()
+                                        || Trees.isClock(name)
+                                        || Trees.hasAlias(name, root));
     }
 
     /// Puts common table expressions where they are read, if the SELECT there can narrow their
