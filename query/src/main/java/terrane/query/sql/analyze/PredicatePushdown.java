@@ -50,7 +50,10 @@ public final class PredicatePushdown {
                         .map(item -> TableReference.lower(item.path("alias").asString("")))
                         .toList();
         var pushdown = new PredicatePushdown(from, aliases, now);
-        pushdown.narrow(select.path("where_clause"));
+        // A number of rows is drawn from all, before WHERE.
+        if (!select.path("sample").path("method").asString("").equals("Reservoir")) {
+            pushdown.narrow(select.path("where_clause"));
+        }
         from.innerConditions().forEach(pushdown::narrow);
         limit(select, from);
     }
