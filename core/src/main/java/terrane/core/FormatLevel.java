@@ -71,7 +71,8 @@ public record FormatLevel(int number) implements Comparable<FormatLevel> {
     /// Lets downsampling remove native histograms.
     public static final FormatLevel THINNED_HISTOGRAMS = new FormatLevel(18);
 
-    /// Lets pieces compute sketches, and percentiles of windows.
+    /// Lets pieces compute sketches, percentiles of windows, functions of `math.h`, samples and
+    /// lookups.
     public static final FormatLevel SKETCHES = new FormatLevel(19);
 
     /// The highest level that this program knows.

@@ -54,6 +54,29 @@ class PieceLevelTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"18, false", "19, true"})
+    void mathCallsDrawsAndLookupsNeedTheirLevel(int level, boolean hasThem, @TempDir Path folder)
+            throws Exception {
+        var cluster = new FakeCluster();
+        cluster.level = new FormatLevel(level);
+        try (var frontend = new FakeFrontend(cluster, folder)) {
+            assertThat(frontend.post("/write?db=public", "cpu,host=a usage=1 7").statusCode())
+                    .isEqualTo(204);
+
+            String math = frontend.sql("EXPLAIN SELECT max(ln(usage)) FROM cpu");
+            String draw = frontend.sql("EXPLAIN SELECT * FROM cpu TABLESAMPLE 50%");
+            String lookup =
+                    frontend.sql(
+                            "EXPLAIN SELECT max(usage * w) FROM cpu JOIN (VALUES ('a', 2)) v(host,"
+                                    + " w) USING (host)");
+
+            assertThat(math.contains("with max(ln(usage))")).as(math).isEqualTo(hasThem);
+            assertThat(draw.contains("where (random() < 0.5)")).as(draw).isEqualTo(hasThem);
+            assertThat(lookup.contains("with max((usage * ")).as(lookup).isEqualTo(hasThem);
+        }
+    }
+
+    @ParameterizedTest
     @CsvSource({"16, false", "17, true"})
     void bucketsNeedTheirLevel(int level, boolean hasBuckets, @TempDir Path folder)
             throws Exception {

@@ -1,5 +1,7 @@
 package terrane.cli.cases;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import terrane.core.Address;
 
 import tools.jackson.databind.JsonNode;
@@ -198,6 +200,26 @@ final class CaseSession implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /// Checks that a query has the same rows or error as it has without direct scans. The sign of a
+    /// NaN means nothing.
+    ///
+    /// @param context is shown with a failure
+    Answer checkAgainstDuckDb(String query, Object context)
+            throws IOException, InterruptedException {
+        var expected = runOnce("SET direct_scan = false; " + query);
+        var answer = runOnce(query);
+        assertThat(answer.error()).as(query).isEqualTo(expected.error());
+        assertThat(answer.types()).as(query).isEqualTo(expected.types());
+        assertThat(unsigned(answer))
+                .as("%s with %s", query, context)
+                .containsExactlyInAnyOrderElementsOf(unsigned(expected));
+        return answer;
+    }
+
+    private static List<String> unsigned(Answer answer) {
+        return answer.rows().stream().map(row -> row.replace("-nan", "nan")).toList();
     }
 
     /// How many rows the regions have sent for a query; -1 unless it is cut.

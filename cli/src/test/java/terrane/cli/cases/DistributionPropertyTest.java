@@ -159,17 +159,6 @@ class DistributionPropertyTest {
     }
 
     private void check(CaseSession session, String query) throws Exception {
-        var expected = session.runOnce("SET direct_scan = false; " + query);
-        var answer = session.runOnce(query);
-        assertThat(answer.error()).as(query).isEqualTo(expected.error());
-        assertThat(answer.types()).as(query).isEqualTo(expected.types());
-        assertThat(rows(answer))
-                .as("%s with %s", query, dice)
-                .containsExactlyInAnyOrderElementsOf(rows(expected));
-    }
-
-    /// The sign of a NaN means nothing.
-    private static List<String> rows(Answer answer) {
-        return answer.rows().stream().map(row -> row.replace("-nan", "nan")).toList();
+        var _ = session.checkAgainstDuckDb(query, dice);
     }
 }

@@ -30,6 +30,11 @@ public final class KeyNumbers {
         return last;
     }
 
+    /// @return -1 for a key that has not come
+    public int find(long key) {
+        return places[place(key)] - 1;
+    }
+
     private int search(long key) {
         int place = place(key);
         if (places[place] != 0) {

@@ -45,7 +45,9 @@ public record LastRowPiece(
                     new RowExpr.Stored(Windows.columnId(0)), new RowExpr.WholeValue(1));
 
     public static Optional<LastRowPiece> of(PieceRequest request, TableSchema schema) {
+        // A last row that fails a filter is tested again, and a draw would give it a second chance.
         if (schema.options().containsKey(MetricTables.PHYSICAL)
+                || request.hasDraws()
                 || !request.rows().predicates().stream()
                         .allMatch(each ->
                                 schema.tags().stream()

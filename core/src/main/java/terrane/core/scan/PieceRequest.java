@@ -86,6 +86,14 @@ public record PieceRequest(
                                         && test.relation() == RowExpr.TextRelation.LOWER_LIKE));
     }
 
+    public boolean hasMathCalls() {
+        return allParts().anyMatch(RowExpr.MathCall.class::isInstance);
+    }
+
+    public boolean hasDraws() {
+        return allParts().anyMatch(RowExpr.Draw.class::isInstance);
+    }
+
     private Stream<RowExpr> allParts() {
         var ofWindows = windows.stream().flatMap(Windows::expressions);
         return Stream.concat(expressions(), ofWindows).flatMap(RowExpr::parts);

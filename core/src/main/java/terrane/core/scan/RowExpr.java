@@ -1,5 +1,6 @@
 package terrane.core.scan;
 
+import terrane.core.cardinality.SeriesHash;
 import terrane.core.table.MetricTables;
 
 import java.util.List;
@@ -95,6 +96,46 @@ public sealed interface RowExpr {
         }
     }
 
+    /// Of doubles. From format level 19 on.
+    record MathCall(MathFunction function, List<RowExpr> operands) implements RowExpr {
+        public MathCall {
+            operands = List.copyOf(operands);
+        }
+    }
+
+    /// A double from 0 to below 1, drawn for each row. From format level 19 on.
+    ///
+    /// @param timeId of the time index. It counts as read, because what reads no column is computed
+    ///   once for a series
+    record Draw(int timeId) implements RowExpr {}
+
+    /// The value that another relation has for the keys of a row; null if it has none. From format
+    /// level 19 on.
+    ///
+    /// @param keys integers, or texts that are [Stored] or a [Label]
+    /// @param hashes of the keys of each entry, see [#hash]
+    /// @param values of the entries: integers, or the bits of doubles
+    record Lookup(List<RowExpr> keys, boolean isReal, List<Long> hashes, List<Long> values)
+            implements RowExpr {
+        public Lookup {
+            keys = List.copyOf(keys);
+            hashes = List.copyOf(hashes);
+            values = List.copyOf(values);
+        }
+
+        /// Adds a key to the hash of those before it, which is 0 at first.
+        ///
+        /// @param key an integer, or the [#number] of a text
+        public static long hash(long before, boolean isNull, long key) {
+            return isNull ? ~SeriesHash.of(before, 0) : SeriesHash.of(before, key);
+        }
+
+        /// Not negative.
+        public static long number(byte[] text) {
+            return SeriesHash.of(text) >>> 1;
+        }
+    }
+
     /// An integer of a type that holds less than 64 bits. A value beyond them ends the scan.
     record Narrowed(RowExpr value, long least, long most) implements RowExpr {}
 
@@ -134,6 +175,9 @@ public sealed interface RowExpr {
         var inner =
                 switch (this) {
                     case Call(var _, var operands) -> operands.stream().flatMap(RowExpr::parts);
+                    case MathCall call -> call.operands().stream().flatMap(RowExpr::parts);
+                    case Lookup lookup -> lookup.keys().stream().flatMap(RowExpr::parts);
+                    case Draw(int timeId) -> new Stored(timeId).parts();
                     case Narrowed(var value, long _, long _) -> value.parts();
                     case LabelTest test -> test.label().parts();
                     case TextTest _,
@@ -174,8 +218,13 @@ public sealed interface RowExpr {
                                     .toArray(RowExpr[]::new));
             case Narrowed(var value, long least, long most) ->
                     new Narrowed(value.with(values), least, most);
+            case MathCall(var function, var operands) ->
+                    new MathCall(
+                            function, operands.stream().map(each -> each.with(values)).toList());
             case Given(int index) -> values.get(index);
             case TextTest _,
+                    Draw _,
+                    Lookup _,
                     TextLength _,
                     LabelTest _,
                     Stored _,

@@ -4,8 +4,8 @@ import org.jspecify.annotations.Nullable;
 
 import terrane.core.ErrorCode;
 import terrane.core.HeapLimit;
+import terrane.core.Randomness;
 import terrane.core.TerraneException;
-import terrane.core.cardinality.SeriesHash;
 import terrane.core.rows.Dictionary;
 import terrane.core.rows.TagBytes;
 import terrane.core.scan.PieceRequest;
@@ -16,7 +16,9 @@ import terrane.core.table.ColumnType;
 import terrane.core.table.MetricTables;
 import terrane.engine.flat.FlatRequest;
 import terrane.engine.flat.SpanNumbers;
+import terrane.engine.group.LookupTable;
 import terrane.engine.index.LabelText;
+import terrane.engine.math.MathLibrary;
 import terrane.engine.series.SeriesRequest;
 import terrane.engine.statistics.ExprRanges;
 import terrane.engine.statistics.RowGroup;
@@ -30,6 +32,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
@@ -42,7 +46,7 @@ final class ExprCompiler {
     private final SeriesRequest request;
     private final Map<Integer, CompiledExpr> columns = new HashMap<>();
 
-    private final Map<RowExpr.Call, CompiledExpr> calls = new HashMap<>();
+    private final Map<RowExpr, CompiledExpr> calls = new HashMap<>();
 
     /// Keeps the values of a call for its other uses in a block, unless a row has failed that did
     /// not count: it may count for them.
@@ -156,14 +160,21 @@ final class ExprCompiler {
                 yield new CompiledExpr(
                         false, block -> WholeLoops.narrowed(operand.of(block), least, most, block));
             }
-            case RowExpr.Call call -> shared(call);
+            case RowExpr.Call call -> shared(call, () -> call(call));
+            case RowExpr.MathCall call -> shared(call, () -> call(call));
+            case RowExpr.Lookup lookup -> shared(lookup, () -> lookUp(lookup));
+            case RowExpr.Draw _ -> {
+                var random = new SplittableRandom(Randomness.system().nextLong());
+                var out = new RowVector(true);
+                yield new CompiledExpr(true, block -> RealLoops.draw(random, out, block.count()));
+            }
             case RowExpr.Given _ -> throw refused(expression);
         };
     }
 
     /// As [#compile], but a text gives a number that is the same for every compiler.
     CompiledExpr hashed(RowExpr key) {
-        ToLongFunction<byte[]> hash = text -> SeriesHash.of(text) >>> 1;
+        ToLongFunction<byte[]> hash = RowExpr.Lookup::number;
         if (key instanceof RowExpr.Label label) {
             return load(label, hash);
         }
@@ -261,14 +272,57 @@ final class ExprCompiler {
                                 : vector);
     }
 
-    private CompiledExpr shared(RowExpr.Call call) {
+    private CompiledExpr shared(RowExpr call, Supplier<CompiledExpr> compile) {
         var known = calls.get(call);
         if (known == null) {
-            var own = call(call);
+            var own = compile.get();
             known = new CompiledExpr(own.isReal(), new Shared(own));
             calls.put(call, known);
         }
         return known;
+    }
+
+    private CompiledExpr lookUp(RowExpr.Lookup lookup) {
+        var keys = lookup.keys().stream().map(this::hashed).toList();
+        check(
+                keys.stream().noneMatch(CompiledExpr::isReal)
+                        && lookup.hashes().size() == lookup.values().size(),
+                lookup.keys());
+        var table = new LookupTable(lookup);
+        var ofBlock = new RowVector[keys.size()];
+        var out = new RowVector(lookup.isReal());
+        return new CompiledExpr(
+                lookup.isReal(),
+                block -> {
+                    for (int i = 0; i < ofBlock.length; i++) {
+                        ofBlock[i] = keys.get(i).of(block);
+                    }
+                    return WholeLoops.lookUp(table, ofBlock, out, block.count());
+                });
+    }
+
+    private CompiledExpr call(RowExpr.MathCall call) {
+        var operands = call.operands().stream().map(this::compile).toList();
+        check(
+                operands.size() == call.function().operandCount()
+                        && operands.stream().allMatch(CompiledExpr::isReal),
+                call);
+        var function = new MathLibrary(call.function());
+        var out = new RowVector(true);
+        return new CompiledExpr(
+                true,
+                block -> {
+                    var first = operands.getFirst().of(block);
+                    var second = operands.size() == 1 ? first : operands.getLast().of(block);
+                    int count = block.count();
+                    function.apply(
+                            first.doubles(),
+                            second.doubles(),
+                            block.passed(),
+                            out.begin(count).doubles(),
+                            count);
+                    return out.nullWhere(first, second);
+                });
     }
 
     private CompiledExpr call(RowExpr.Call call) {

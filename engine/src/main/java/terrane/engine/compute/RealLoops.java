@@ -2,6 +2,8 @@ package terrane.engine.compute;
 
 import terrane.core.scan.RowExpr.Operation;
 
+import java.util.random.RandomGenerator;
+
 /// Arithmetic over vectors of doubles. As in DuckDB, it may give infinity and NaN.
 final class RealLoops {
     private RealLoops() {}
@@ -67,6 +69,14 @@ final class RealLoops {
                     };
         }
         return out.nullWhere(values, values);
+    }
+
+    static RowVector draw(RandomGenerator random, RowVector out, int count) {
+        double[] into = out.begin(count).doubles();
+        for (int i = 0; i < count; i++) {
+            into[i] = random.nextDouble();
+        }
+        return out;
     }
 
     private static double round(double value) {

@@ -1,6 +1,8 @@
 package terrane.engine.compute;
 
+import terrane.core.scan.RowExpr;
 import terrane.core.scan.RowExpr.Operation;
+import terrane.engine.group.LookupTable;
 import terrane.engine.page.ValuePage;
 import terrane.engine.text.TextFunction;
 
@@ -194,5 +196,37 @@ final class WholeLoops {
             }
         }
         return values;
+    }
+
+    /// Finds the value of each row's keys, or once for a block whose keys are constant.
+    static RowVector lookUp(LookupTable table, RowVector[] keys, RowVector out, int count) {
+        boolean isConstant = true;
+        for (var key : keys) {
+            isConstant &= key.isConstant();
+        }
+        if (isConstant) {
+            int entry = table.find(hash(keys, 0));
+            return entry < 0 ? out.nulls(count) : out.constant(count, table.bits(entry));
+        }
+        long[] validity = out.begin(count).ownValidity();
+        for (int row = 0; row < count; row++) {
+            int entry = table.find(hash(keys, row));
+            long bits = entry < 0 ? 0 : table.bits(entry);
+            validity[row] = entry < 0 ? 0 : 1;
+            if (out.isReal()) {
+                out.doubles()[row] = Double.longBitsToDouble(bits);
+            } else {
+                out.longs()[row] = bits;
+            }
+        }
+        return out.isReal() ? out : out.measure();
+    }
+
+    private static long hash(RowVector[] keys, int row) {
+        long hash = 0;
+        for (var key : keys) {
+            hash = RowExpr.Lookup.hash(hash, key.isNull(row), key.bits(row));
+        }
+        return hash;
     }
 }

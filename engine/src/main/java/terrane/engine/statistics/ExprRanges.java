@@ -31,7 +31,13 @@ public record ExprRanges(TableSchema schema, RowGroup group) {
                 var first = of(operands.getFirst());
                 yield call(operation, first, operands.size() == 2 ? of(operands.getLast()) : first);
             }
-            case RowExpr.TextLength _, RowExpr.Label _, RowExpr.LabelTest _, RowExpr.Given _ ->
+            case RowExpr.TextLength _,
+                    RowExpr.MathCall _,
+                    RowExpr.Draw _,
+                    RowExpr.Lookup _,
+                    RowExpr.Label _,
+                    RowExpr.LabelTest _,
+                    RowExpr.Given _ ->
                     ValueRange.ANY;
         };
     }

@@ -92,7 +92,7 @@ public final class ExplainExecutor {
 
     private QueryResult explain(Select select, Session session) throws InterruptedException {
         var excluded = new EnumMap<Method, String>(Method.class);
-        var plan = planner.plan(select, session, excluded, ScanAbility.TEXTS);
+        var plan = planner.plan(select, session, excluded, ScanAbility.LOOKUPS);
         var rows = new ArrayList<List<@Nullable Object>>();
         rows.add(List.of("method", plan.method() + ": " + describe(plan.method())));
         excluded.forEach((method, reason) ->
@@ -238,7 +238,7 @@ public final class ExplainExecutor {
 
     private QueryResult analyze(Select select, Session session) throws InterruptedException {
         long began = clock.nanos();
-        var _ = planner.plan(select, session, new EnumMap<>(Method.class), ScanAbility.TEXTS);
+        var _ = planner.plan(select, session, new EnumMap<>(Method.class), ScanAbility.LOOKUPS);
         var planning = Duration.ofNanos(clock.nanos() - began);
         var excluded = new EnumMap<Method, String>(Method.class);
         var result = new CountedRows();

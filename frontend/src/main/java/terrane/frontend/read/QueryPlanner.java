@@ -513,7 +513,7 @@ public final class QueryPlanner {
                 new QueryPlan.Pushdown(
                         cut.get(),
                         leaders,
-                        ability == ScanAbility.TEXTS
+                        ability.isFirstCut()
                                 ? limits.ofFirstCut(mayHaveBuckets(cut.get()))
                                 : limits));
     }

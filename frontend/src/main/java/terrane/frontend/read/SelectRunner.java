@@ -193,7 +193,7 @@ final class SelectRunner {
         excluded.clear(); // what failed may work with the next leader
         boolean hasRerouted = false;
         var windowsFailure = Optional.<String>empty();
-        var ability = ScanAbility.TEXTS;
+        var ability = ScanAbility.LOOKUPS;
         while (true) {
             var plan = planning.plan(ability);
             if (plan instanceof QueryPlan.OnFrontend(var query)
@@ -219,10 +219,7 @@ final class SelectRunner {
                 if (sink.hasSent()) {
                     throw e;
                 }
-                var second =
-                        ability == ScanAbility.TEXTS
-                                ? secondCut(plan, e, planning)
-                                : Optional.<ScanAbility>empty();
+                var second = secondCut(ability, plan, e, planning);
                 if (second.isPresent()) {
                     ability = second.get();
                 } else if (QueryPlanner.needsCutWithoutWindows(plan, e)) {
@@ -239,12 +236,20 @@ final class SelectRunner {
         }
     }
 
-    /// How to cut pieces that were too large: above their last rows, or above their buckets.
+    /// How to cut pieces that were too large: without lookups, above their last rows or buckets, or
+    /// with their windows in another way.
     private static Optional<ScanAbility> secondCut(
-            QueryPlan failed, TerraneException e, Planning planning) throws InterruptedException {
+            ScanAbility tried, QueryPlan failed, TerraneException e, Planning planning)
+            throws InterruptedException {
         if (!(failed instanceof QueryPlan.Pushdown(var first, _, _))
                 || e.code() != ErrorCode.UNSUPPORTED) {
             return Optional.empty();
+        }
+        if (!tried.isFirstCut()) {
+            return Optional.of(ScanAbility.BASIC).filter(_ -> tried == ScanAbility.TOTALS);
+        }
+        if (e.text().equals(CutSelect.Meaning.Lookup.UNFIT)) {
+            return Optional.of(ScanAbility.TEXTS);
         }
         if (e.text().equals(WindowBuckets.MANY)) {
             return Optional.of(ScanAbility.BUCKETS);
@@ -258,7 +263,16 @@ final class SelectRunner {
                 first.mayHaveBuckets()
                         && requests(planning.plan(ScanAbility.BUCKETS))
                                 .anyMatch(PieceRequest::hasBuckets);
-        return hasBuckets ? Optional.of(ScanAbility.BUCKETS) : Optional.empty();
+        if (hasBuckets) {
+            return Optional.of(ScanAbility.BUCKETS);
+        }
+        // Of windows in the scans and totals, the one that was not tried.
+        var other = first.hasWindows() ? ScanAbility.TOTALS : ScanAbility.TEXTS;
+        boolean hasOther =
+                tried.hasLookups()
+                        && planning.plan(other) instanceof QueryPlan.Pushdown(var cut, _, _)
+                        && (first.hasWindows() ? cut.sparesWindows() : cut.hasWindows());
+        return hasOther ? Optional.of(other) : Optional.empty();
     }
 
     private static Stream<PieceRequest> requests(QueryPlan plan) {

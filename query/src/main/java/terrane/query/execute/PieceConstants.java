@@ -51,6 +51,8 @@ final class PieceConstants {
                                         schema.timeIndex());
                         case Meaning.Numbers bounds ->
                                 session.run(() -> NumberBounds.filter(session, sql, bounds));
+                        case Meaning.Lookup meaning ->
+                                session.run(() -> LookupValues.read(session, sql, meaning, values));
                         case Meaning.LabelValues meaning -> {
                             var listed = session.run(() -> ListedValues.read(session, sql));
                             listed.predicate(meaning).ifPresent(late::add);

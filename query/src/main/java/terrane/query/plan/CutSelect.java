@@ -31,6 +31,26 @@ public record CutSelect(
         return pieces.stream().anyMatch(piece -> piece.request().servesWindows());
     }
 
+    /// Whether a partition of a window may lie in several regions, and is not one bucket of some
+    /// series.
+    public boolean maySplitLargePartitions() {
+        return pieces.stream()
+                .anyMatch(piece ->
+                        piece.request()
+                                .windows()
+                                .filter(each -> each.buckets().isEmpty() || each.tagIds().isEmpty())
+                                .filter(each ->
+                                        !piece.table()
+                                                .keepsTogether(
+                                                        tag -> each.tagIds().contains(tag.id())))
+                                .isPresent());
+    }
+
+    /// Whether neither a scan nor DuckDB holds all rows for a window.
+    public boolean sparesWindows() {
+        return !hasWindows() && !hasUnfilteredRows();
+    }
+
     public boolean hasBuckets() {
         return pieces.stream().anyMatch(piece -> piece.request().hasBuckets());
     }
@@ -53,9 +73,20 @@ public record CutSelect(
 
     /// See [terrane.core.FormatLevel#SKETCHES].
     public boolean needsSketchLevel() {
+        return hasLookups()
+                || pieces.stream()
+                        .map(Piece::request)
+                        .anyMatch(request ->
+                                request.hasSketches()
+                                        || request.hasWindowPercentiles()
+                                        || request.hasMathCalls()
+                                        || request.hasDraws());
+    }
+
+    private boolean hasLookups() {
         return pieces.stream()
-                .map(Piece::request)
-                .anyMatch(request -> request.hasSketches() || request.hasWindowPercentiles());
+                .flatMap(piece -> piece.givens().stream())
+                .anyMatch(given -> given.meaning() instanceof Meaning.Lookup);
     }
 
     public boolean hasRanks() {
@@ -197,6 +228,18 @@ public record CutSelect(
         ///
         /// @param scale how many digits behind the point an integer counts; empty for a double
         record Scalar(OptionalInt scale) implements Meaning {}
+
+        /// A [RowExpr.Lookup]. Each row has the keys and then the value, as texts.
+        ///
+        /// @param scale as that of a [Scalar]
+        record Lookup(List<Key> keys, OptionalInt scale) implements Meaning {
+            /// The text of a refusal, after which the statement is cut without lookups.
+            public static final String UNFIT =
+                    "a joined relation has too many keys for a lookup, or two values for one";
+
+            /// @param scale as that of a [Scalar]; empty for a text
+            public record Key(RowExpr own, OptionalInt scale) {}
+        }
 
         /// The filter that a column has one of the values.
         ///

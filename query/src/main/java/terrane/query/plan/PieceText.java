@@ -1,6 +1,7 @@
 package terrane.query.plan;
 
 import terrane.core.Quoting;
+import terrane.core.scan.MathFunction;
 import terrane.core.scan.PieceRequest;
 import terrane.core.scan.PieceRequest.Shape;
 import terrane.core.scan.RowExpr;
@@ -136,6 +137,10 @@ public record PieceText(CutSelect.Piece piece) {
                                                     symbol,
                                                     text(operands.getLast())))
                             .orElseGet(() -> call(operation.name(), operands));
+            case RowExpr.MathCall(var function, var operands) ->
+                    call(function == MathFunction.LOG ? "ln" : function.symbol(), operands);
+            case RowExpr.Lookup lookup -> call("lookup", lookup.keys());
+            case RowExpr.Draw _ -> "random()";
             case RowExpr.Narrowed narrowed -> text(narrowed.value());
             case RowExpr.TextTest(int id, var relation, var texts) ->
                     test(name(id), relation, texts);

@@ -24,6 +24,7 @@ import terrane.query.sql.analyze.Binder;
 import terrane.query.sql.analyze.QueryAnalyzer;
 import terrane.query.sql.analyze.TableReference;
 import terrane.query.sql.cut.SelectCutter;
+import terrane.query.sql.cut.lookup.WindowTotals;
 import terrane.query.sql.cut.relation.ScanAbility;
 import terrane.query.sql.cut.subquery.NarrowScans;
 import terrane.query.sql.cut.time.BucketFinder;
@@ -239,7 +240,7 @@ public final class SelectPlanner {
     /// @param mayHaveWindows whether the scans may compute window functions
     public ParsedQuery<CutSelect> cut(AnalyzedSelect select, boolean mayHaveWindows)
             throws InterruptedException {
-        return cut(select, mayHaveWindows ? ScanAbility.TEXTS : ScanAbility.BASIC);
+        return cut(select, mayHaveWindows ? ScanAbility.LOOKUPS : ScanAbility.BASIC);
     }
 
     public ParsedQuery<CutSelect> cut(AnalyzedSelect select, ScanAbility ability)
@@ -247,7 +248,7 @@ public final class SelectPlanner {
         var cut = select.cuts.get(ability);
         if (cut == null) {
             try {
-                cut = ability == ScanAbility.TEXTS ? firstCut(select) : cutAnew(select, ability);
+                cut = ability.isFirstCut() ? firstCut(select, ability) : cutAnew(select, ability);
             } catch (TerraneException.Rejected e) {
                 return new ParsedQuery<>(
                         Optional.empty(), e.text()); // the next attempt may succeed
@@ -258,14 +259,30 @@ public final class SelectPlanner {
     }
 
     /// First rows have no partitions by Grafana's buckets, so no piece would ask for a second cut.
-    private ParsedQuery<CutSelect> firstCut(AnalyzedSelect select) throws InterruptedException {
+    /// Totals come first where windows would fail late, or are not possible.
+    private ParsedQuery<CutSelect> firstCut(AnalyzedSelect select, ScanAbility ability)
+            throws InterruptedException {
         if (BucketFinder.mayPartitionByEpoch(select.root())) {
             var buckets = cutAnew(select, ScanAbility.BUCKETS);
             if (buckets.query().filter(CutSelect::hasBuckets).isPresent()) {
                 return buckets;
             }
         }
-        return cutAnew(select, ScanAbility.TEXTS);
+        var first = cutAnew(select, ability);
+        boolean isGood =
+                first.query()
+                        .filter(cut ->
+                                cut.hasWindows()
+                                        ? !cut.maySplitLargePartitions()
+                                        : !cut.hasUnfilteredRows())
+                        .isPresent();
+        if (!isGood && ability.hasLookups() && WindowTotals.mayRewrite(select.root())) {
+            var totals = cutAnew(select, ScanAbility.TOTALS);
+            if (totals.query().filter(CutSelect::sparesWindows).isPresent()) {
+                return totals;
+            }
+        }
+        return first;
     }
 
     private ParsedQuery<CutSelect> cutAnew(AnalyzedSelect select, ScanAbility ability)

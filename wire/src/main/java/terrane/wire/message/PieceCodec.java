@@ -3,6 +3,7 @@ package terrane.wire.message;
 import terrane.core.bytes.ByteReader;
 import terrane.core.bytes.ByteWriter;
 import terrane.core.bytes.CoreTypeCodec;
+import terrane.core.scan.MathFunction;
 import terrane.core.scan.Percentile;
 import terrane.core.scan.PieceRequest;
 import terrane.core.scan.PieceRequest.Partial;
@@ -248,6 +249,15 @@ final class PieceCodec {
                     out.u8(7).i64(Double.doubleToRawLongBits(value));
             case RowExpr.WholeValue(long value) -> out.u8(8).signed(value);
             case RowExpr.TextLength(int id) -> out.u8(11).varint(id);
+            case RowExpr.MathCall(var function, var operands) ->
+                    constant(out.u8(12), function).list(operands, PieceCodec::expression);
+            case RowExpr.Lookup(var keys, boolean isReal, var hashes, var values) ->
+                    out.u8(14)
+                            .list(keys, PieceCodec::expression)
+                            .bool(isReal)
+                            .list(hashes, ByteWriter::i64)
+                            .list(values, ByteWriter::i64);
+            case RowExpr.Draw(int timeId) -> out.u8(13).varint(timeId);
             case RowExpr.Label(var name) -> out.u8(9).string(name);
             case RowExpr.LabelTest(var label, var relation, var texts) ->
                     constant(out.u8(10).string(label.name()), relation)
@@ -282,6 +292,16 @@ final class PieceCodec {
                             constant(in, RowExpr.TextRelation.values()),
                             in.list(ByteReader::string));
             case 11 -> new RowExpr.TextLength(in.varint32());
+            case 12 ->
+                    new RowExpr.MathCall(
+                            constant(in, MathFunction.values()), expressions(in, depth + 1));
+            case 13 -> new RowExpr.Draw(in.varint32());
+            case 14 ->
+                    new RowExpr.Lookup(
+                            expressions(in, depth + 1),
+                            in.bool(),
+                            in.list(ByteReader::i64),
+                            in.list(ByteReader::i64));
             default -> throw in.corrupt("unknown expression " + tag);
         };
     }

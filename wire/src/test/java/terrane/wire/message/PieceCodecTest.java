@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 import terrane.core.TerraneException;
 import terrane.core.bytes.ByteReader;
 import terrane.core.bytes.ByteWriter;
+import terrane.core.scan.MathFunction;
 import terrane.core.scan.Percentile;
 import terrane.core.scan.PieceRequest;
 import terrane.core.scan.RowExpr;
@@ -30,6 +31,10 @@ class PieceCodecTest {
                 .startsWith(
                         "[ADD, SUBTRACT, MULTIPLY, DIVIDE, REMAINDER, ABS, FLOOR, CEIL, ROUND,"
                             + " TO_REAL, TO_WHOLE, LESS, EQUAL, AND, OR, NOT, IS_NULL, IF, SQRT");
+        assertThat(Arrays.toString(MathFunction.values()))
+                .startsWith(
+                        "[LOG, LOG10, LOG2, EXP, CBRT, SIN, COS, TAN, ASIN, ACOS, ATAN, SINH, COSH,"
+                                + " TANH, POW, ATAN2");
         assertThat(Arrays.toString(RowExpr.TextRelation.values()))
                 .startsWith("[EQUAL, LESS, GREATER, LIKE, HAS_TERM, LOWER_LIKE");
         assertThat(Arrays.toString(PieceRequest.Reduction.values()))
@@ -185,12 +190,36 @@ class PieceCodecTest {
 
     @Test
     void bytesOfTextFunctionsNeverChange() {
+        checkFilters(
+                "020b0703060501012503",
+                new RowExpr.TextLength(7),
+                new RowExpr.TextTest(6, RowExpr.TextRelation.LOWER_LIKE, List.of("%")));
+    }
+
+    @Test
+    void bytesOfMathCallsAndDrawsNeverChange() {
+        checkFilters(
+                "020c030104070d0603",
+                new RowExpr.MathCall(MathFunction.EXP, List.of(new RowExpr.Stored(7))),
+                new RowExpr.Draw(6));
+    }
+
+    @Test
+    void bytesAndHashesOfLookupsNeverChange() {
+        long ofText = RowExpr.Lookup.hash(0, false, RowExpr.Lookup.number(new byte[] {'a'}));
+        var hashes = List.of(RowExpr.Lookup.hash(ofText, true, 0));
+        checkFilters(
+                "010e0204070406010168e2d8373149b39601050000000000000003",
+                new RowExpr.Lookup(
+                        List.of(new RowExpr.Stored(7), new RowExpr.Stored(6)),
+                        true,
+                        hashes,
+                        List.of(5L)));
+    }
+
+    private static void checkFilters(String lastBytes, RowExpr... filters) {
         var rows = new ScanRequest(List.of(1), new TimeRange(0, 9), List.of(), 1);
-        var filters =
-                List.<RowExpr>of(
-                        new RowExpr.TextLength(7),
-                        new RowExpr.TextTest(6, RowExpr.TextRelation.LOWER_LIKE, List.of("%")));
-        var piece = new PieceRequest(rows, filters, new PieceRequest.Shape.Filtered());
+        var piece = new PieceRequest(rows, List.of(filters), new PieceRequest.Shape.Filtered());
         var some =
                 (RegionRequest.Compute) new RandomMessages(1).message(RegionRequest.Compute.class);
         var request =
@@ -199,7 +228,7 @@ class PieceCodecTest {
         var out = new ByteWriter();
         MessageCodec.encode(out, request);
 
-        assertThat(HexFormat.of().formatHex(out.toBytes())).endsWith("020b0703060501012503");
+        assertThat(HexFormat.of().formatHex(out.toBytes())).endsWith(lastBytes);
         assertThat(MessageCodec.decode(new ByteReader(out.toBytes()))).isEqualTo(request);
     }
 

@@ -48,6 +48,9 @@ final class RandomMessages {
                     RowExpr.Label.class,
                     RowExpr.LabelTest.class,
                     RowExpr.TextLength.class,
+                    RowExpr.MathCall.class,
+                    RowExpr.Draw.class,
+                    RowExpr.Lookup.class,
                     RegionRequest.Compute.class,
                     PartitionExpr.HashRange.class,
                     Predicate.InShare.class);

@@ -54,6 +54,13 @@ final class CutParts {
         found.add(new Found(relation, cut, constants, visible));
     }
 
+    /// Whether a piece looks values up in a relation.
+    boolean looksUp(RelationNode relation) {
+        return found.stream()
+                .flatMap(each -> each.constants().stream())
+                .anyMatch(late -> late.isLookup() && late.query().from().isAt(relation));
+    }
+
     void addFilters(List<JoinFilter> more) {
         filters.addAll(more);
     }
@@ -72,8 +79,13 @@ final class CutParts {
         unless(!found.isEmpty(), "it reads no table");
         var shared = new SharedResults();
         for (var each : found) {
-            each.constants()
-                    .forEach(late -> shared.shareReadBy(late.query().node(), each.visible()));
+            for (var late : each.constants()) {
+                if (!late.isLookup()) {
+                    shared.shareReadBy(late.query().node(), each.visible());
+                } else if (!FlatRelation.isRepeatable(late.query().from(), functions)) {
+                    shared.share(late.query().from(), each.visible());
+                }
+            }
         }
         filters.stream()
                 .filter(each -> !FlatRelation.isRepeatable(each.partner(), functions))

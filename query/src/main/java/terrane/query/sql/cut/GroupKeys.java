@@ -36,6 +36,7 @@ final class GroupKeys {
     private final Set<RowExpr> keys = new LinkedHashSet<>();
     private final Set<Integer> columnIds = new TreeSet<>();
     private Optional<TimeGrain> grain = Optional.empty();
+    private boolean readsOthers;
 
     GroupKeys(FlatRelation relation, CutScope scope, RowExprBuilder builder) {
         this.relation = relation;
@@ -48,7 +49,13 @@ final class GroupKeys {
     void require(Expr expression) {
         scope.checkPure(expression);
         relation.storedIn(expression).forEach(column -> columnIds.add(column.id()));
+        readsOthers |= relation.hasForeignName(expression);
         divide(expression);
+    }
+
+    /// Whether an expression has a name of another relation.
+    boolean readsOthers() {
+        return readsOthers;
     }
 
     private void divide(Expr expression) {

@@ -2,6 +2,7 @@ package terrane.query.sql.cut;
 
 import static terrane.query.plan.OtherQueryException.unless;
 
+import terrane.core.scan.RowExpr.Operation;
 import terrane.core.table.Column;
 import terrane.query.plan.CutSelect;
 import terrane.query.sql.cut.relation.CutScope;
@@ -35,7 +36,7 @@ final class GroupingCut {
         this.source = source;
         this.select = source.select();
         this.scope = scope;
-        this.builder = new RowExprBuilder(source.relation(), scope);
+        this.builder = new RowExprBuilder(source.relation(), scope, Optional.of(source.lookups()));
         this.keys = new GroupKeys(source.relation(), scope, builder);
         this.aggregates = new AggregateCut(source, scope, builder, keys);
     }
@@ -79,12 +80,17 @@ final class GroupingCut {
                 "GROUP BY ALL of constants keeps all rows");
         var relation = source.relation();
         var filter = new ScanFilter(relation, source.conditions(), scope, builder);
-        filter.others().forEach(keys::require);
-        source.joinKeys(scope).forEach(keys::require);
+        filter.takeDraw(source);
+        var joinKeys = source.joinKeys(scope);
+        filter.othersBeside(select.from()).forEach(keys::require);
         if (Trees.isAggregating(select, scope.functions())) {
             cutGroups();
         } else {
             cutDistinct();
+        }
+        if (!joinInScan(filter)) {
+            filter.others().forEach(keys::require);
+            joinKeys.forEach(keys::require);
         }
         // With a group for each value of the tags, listing these values first would gain little.
         if (!keys.areTags()) {
@@ -108,6 +114,28 @@ final class GroupingCut {
                         .map(reason -> "DuckDB tests a condition for each group: " + reason)
                         .orElse("DuckDB combines its groups"),
                 Optional.empty());
+    }
+
+    /// Lets the scan find each row's one partner, if nothing but its lookups reads that. The groups
+    /// then need not be by the times or fields of the join, which DuckDB makes an outer one.
+    private boolean joinInScan(ScanFilter filter) {
+        var found =
+                source.lookups()
+                        .partnerOfRows()
+                        .filter(_ ->
+                                !keys.readsOthers()
+                                        && builder.lateConstants().stream()
+                                                .anyMatch(ScanConstants.Late::isLookup))
+                        .flatMap(partner ->
+                                builder.attempt(() -> builder.rowNumber(partner), _ -> {}));
+        var join = select.from();
+        if (found.isPresent() && join.joinType().equals("INNER")) {
+            filter.add(Operation.NOT.of(Operation.IS_NULL.of(found.get())));
+            changes.add(() ->
+                    join.node()
+                            .put("join_type", source.leaf().isAt(join.left()) ? "LEFT" : "RIGHT"));
+        }
+        return found.isPresent();
     }
 
     private void cutGroups() {

@@ -4,11 +4,17 @@ import static terrane.query.plan.OtherQueryException.unless;
 
 import terrane.core.scan.RowExpr;
 import terrane.core.scan.RowExpr.Operation;
+import terrane.core.table.ColumnType;
 import terrane.query.plan.CutSelect.Meaning;
 import terrane.query.plan.OtherQueryException;
 import terrane.query.sql.analyze.SqlType;
+import terrane.query.sql.cut.lookup.JoinLookups;
+import terrane.query.sql.cut.lookup.LookupPartner;
+import terrane.query.sql.cut.math.MathCalls;
 import terrane.query.sql.cut.relation.CutScope;
 import terrane.query.sql.cut.relation.FlatRelation;
+import terrane.query.sql.cut.relation.LabelReads;
+import terrane.query.sql.cut.relation.ScanAbility;
 import terrane.query.sql.cut.relation.Trees;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.Expr.Kind;
@@ -32,12 +38,18 @@ final class RowExprBuilder {
 
     private final FlatRelation relation;
     private final CutScope scope;
+    private final Optional<JoinLookups> lookups;
     private final ScanConstants constants;
     private final ConditionBuilder conditions;
     private final TimeExprBuilder times;
     private final IdentityHashMap<JsonNode, SqlType> types = new IdentityHashMap<>();
 
     RowExprBuilder(FlatRelation relation, CutScope scope) {
+        this(relation, scope, Optional.empty());
+    }
+
+    RowExprBuilder(FlatRelation relation, CutScope scope, Optional<JoinLookups> lookups) {
+        this.lookups = lookups;
         this.relation = relation;
         this.scope = scope;
         this.constants = new ScanConstants(scope);
@@ -80,6 +92,10 @@ final class RowExprBuilder {
         var stored = relation.stored(expression);
         if (stored.isPresent()) {
             return SqlType.of(stored.get().type());
+        }
+        var found = lookedUp(expression);
+        if (found.isPresent()) {
+            return found.get().type();
         }
         var known = types.get(expression.node());
         if (known == null) {
@@ -129,7 +145,8 @@ final class RowExprBuilder {
     /// After a cast.
     RowExpr build(Expr expression, ScanType type) {
         unless(
-                !relation.hasForeignName(expression),
+                lookups.map(all -> all.hasAllNames(expression))
+                        .orElseGet(() -> !relation.hasForeignName(expression)),
                 "an expression uses a column of another relation");
         if (constants.isConstant(expression)) {
             return constants.value(expression, type);
@@ -155,6 +172,10 @@ final class RowExprBuilder {
             return type.family() == ScanType.Family.BOOLEAN
                     ? Operation.LESS.of(new RowExpr.WholeValue(0), value)
                     : value;
+        }
+        var found = lookedUp(expression);
+        if (found.isPresent()) {
+            return lookUp(found.get().partner(), found.get().name(), type);
         }
         if (expression.is(Kind.CAST) && !expression.isTryCast()) {
             return build(expression.child(), type);
@@ -183,6 +204,38 @@ final class RowExprBuilder {
                 expression.is(Kind.FUNCTION),
                 "the scan does not compute " + expression.node().path("type").asString(""));
         return call(expression, type);
+    }
+
+    private Optional<JoinLookups.Found> lookedUp(Expr part) {
+        return lookups.flatMap(all -> all.find(part));
+    }
+
+    /// Of a row's partner. That lookup is refused if there are two.
+    RowExpr rowNumber(LookupPartner partner) {
+        return lookUp(partner, scope.binder().parse("row_number() OVER ()"), ScanType.BIGINT);
+    }
+
+    private RowExpr lookUp(LookupPartner partner, Expr value, ScanType type) {
+        return constants.lookup(
+                partner, partner.keys().stream().map(this::lookupKey).toList(), value, type);
+    }
+
+    private ScanConstants.Key lookupKey(LookupPartner.Key key) {
+        var own = key.own();
+        if (key.type().equals(SqlType.TEXT)) {
+            var text =
+                    relation.stored(own)
+                            .filter(column -> column.type() == ColumnType.STRING)
+                            .<RowExpr>map(column -> new RowExpr.Stored(column.id()))
+                            .or(() -> LabelReads.label(own, relation, scope));
+            unless(text.isPresent(), "a join is by a computed text");
+            return new ScanConstants.Key(text.orElseThrow(), key.other(), Optional.empty());
+        }
+        boolean isBucket = JoinLookups.isBucket(own);
+        var type = type(isBucket ? own.argument(1) : own).comparedWith(ScanType.of(key.type()));
+        unless(!type.isReal(), "a join is by a fraction");
+        var value = isBucket ? times.bucket(own, type, scope.binder()) : build(own, type);
+        return new ScanConstants.Key(value, key.other(), Optional.of(type));
     }
 
     private RowExpr fold(List<Expr> operands, ScanType type, BinaryOperator<RowExpr> join) {
@@ -218,16 +271,25 @@ final class RowExprBuilder {
                             new RowExpr.NullValue(type.isReal()),
                             build(arguments.getFirst(), type));
             case "pow:2", "power:2", "^:2", "**:2" -> {
-                unless(
-                        arguments.getLast().digits().equals(Optional.of("2")),
-                        "the scan computes no power but the square");
+                if (!arguments.getLast().digits().equals(Optional.of("2"))) {
+                    yield mathCall(call, type).orElseGet(() -> arithmetic(call, type));
+                }
                 var base = build(arguments.getFirst(), ScanType.DOUBLE);
                 yield Operation.MULTIPLY.of(base, base);
             }
             case "round:1", "round:2", "floor:1", "ceil:1", "ceiling:1", "trunc:1" ->
                     rounded(call, type);
-            default -> times.call(call).orElseGet(() -> arithmetic(call, type));
+            default ->
+                    times.call(call)
+                            .or(() -> mathCall(call, type))
+                            .orElseGet(() -> arithmetic(call, type));
         };
+    }
+
+    private Optional<RowExpr> mathCall(Expr call, ScanType type) {
+        return type.family() == ScanType.Family.DOUBLE && scope.ability().has(ScanAbility.TEXTS)
+                ? MathCalls.of(call, argument -> build(argument, type))
+                : Optional.empty();
     }
 
     /// NaN is greater than infinity, and its sign is 0.

@@ -47,13 +47,14 @@ final class RowsCut {
         this.source = source;
         this.select = source.select();
         this.scope = scope;
-        this.builder = new RowExprBuilder(source.relation(), scope);
+        this.builder = new RowExprBuilder(source.relation(), scope, Optional.of(source.lookups()));
     }
 
     /// @param noGroups why the scan makes none, if the SELECT does
     Cut cut(Optional<String> noGroups) {
         var relation = source.relation();
         var filter = new ScanFilter(relation, source.conditions(), scope, builder);
+        filter.takeDraw(source);
         filter.takeTagValues();
         filter.narrowTags();
         var reasons = new ArrayList<>(noGroups.or(filter::reason).stream().toList());
@@ -180,8 +181,10 @@ final class RowsCut {
         var orders = new ArrayList<JsonNode>();
         for (var modifier : Trees.modifier(select, "ORDER_MODIFIER").stream().toList()) {
             for (var order : modifier.path("orders")) {
-                var value = source.relation().written(named(Expr.of(order.path("expression"))));
-                if (!Trees.isFixed(value, scope.functions())) {
+                var key = named(Expr.of(order.path("expression")));
+                var value = source.relation().written(key);
+                if (!Trees.isFixed(value, scope.functions())
+                        || source.relation().hasForeignName(key)) {
                     return Optional.empty();
                 }
                 orders.add(((ObjectNode) order.deepCopy()).set("expression", value.node()));

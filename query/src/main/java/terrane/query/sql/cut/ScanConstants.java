@@ -6,6 +6,7 @@ import terrane.core.scan.RowExpr;
 import terrane.query.plan.CutSelect;
 import terrane.query.plan.CutSelect.Meaning;
 import terrane.query.plan.OtherQueryException;
+import terrane.query.sql.cut.lookup.LookupPartner;
 import terrane.query.sql.cut.relation.CutScope;
 import terrane.query.sql.cut.relation.Trees;
 import terrane.query.sql.narrow.ConstantEvaluator;
@@ -18,6 +19,7 @@ import terrane.query.value.TypeCoercion;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /// Turns the constants of one piece into values. Those of the clock or of a subquery become
 /// [RowExpr.Given], and are computed when the statement runs.
@@ -27,8 +29,19 @@ final class ScanConstants {
     private final CutScope scope;
     private final List<Late> late = new ArrayList<>();
 
-    /// @param query stands alone but for common table expressions, and is not cut yet
-    record Late(QueryNode query, Meaning meaning) {}
+    /// @param query stands alone but for common table expressions, and is not cut yet. That of a
+    ///   lookup reads a relation of the tree, and follows its cuts
+    record Late(QueryNode query, Meaning meaning) {
+        boolean isLookup() {
+            return meaning instanceof Meaning.Lookup;
+        }
+    }
+
+    /// Of a lookup.
+    ///
+    /// @param other what the partner has
+    /// @param type in which both are compared; empty for texts
+    record Key(RowExpr own, Expr other, Optional<ScanType> type) {}
 
     ScanConstants(CutScope scope) {
         this.scope = scope;
@@ -90,6 +103,28 @@ final class ScanConstants {
                 scope.commonTables().readBy(select.node()).isEmpty() || scope.canShare(select),
                 "a subquery reads a common table expression with a collation or a bare null");
         return given(new Late(select, new Meaning.Scalar(type.countedScale())));
+    }
+
+    /// A value of a partner for the keys of each row.
+    RowExpr lookup(LookupPartner partner, List<Key> keys, Expr value, ScanType type) {
+        var items = new ArrayList<Expr>();
+        var own = new ArrayList<Meaning.Lookup.Key>();
+        for (var key : keys) {
+            items.add(
+                    key.type()
+                            .map(each -> asText(key.other(), each))
+                            .orElseGet(() -> Trees.copy(key.other())));
+            own.add(
+                    new Meaning.Lookup.Key(
+                            key.own(),
+                            key.type().map(ScanType::countedScale).orElse(OptionalInt.empty())));
+        }
+        items.add(asText(value, type));
+        return given(new Late(partner.query(items), new Meaning.Lookup(own, type.countedScale())));
+    }
+
+    private Expr asText(Expr value, ScanType type) {
+        return inTemplate(type.counted(VALUE), value).cast("VARCHAR");
     }
 
     /// Stands for what a query says when the statement runs.

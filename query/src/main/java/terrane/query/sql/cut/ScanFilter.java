@@ -14,10 +14,13 @@ import terrane.query.plan.OtherQueryException;
 import terrane.query.sql.cut.relation.CutScope;
 import terrane.query.sql.cut.relation.FlatRelation;
 import terrane.query.sql.cut.relation.LabelReads;
+import terrane.query.sql.cut.relation.Trees;
 import terrane.query.sql.cut.relation.WindowedScan;
+import terrane.query.sql.cut.sample.RandomRows;
 import terrane.query.sql.narrow.TimeBounds;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.QueryNode;
+import terrane.query.sql.tree.RelationNode;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -149,14 +152,37 @@ final class ScanFilter {
         changes.add(() -> condition.written().become(scope.binder().parse("true")));
     }
 
+    /// Takes `random() < p` from DuckDB's rest. Behind a join it is drawn for each pair of rows.
+    void takeDraw(SelectSource source) {
+        var draw = new RowExpr.Draw(relation.scan().table().schema().timeIndex().id());
+        for (var other : others) {
+            var filter =
+                    RandomRows.probability(other.condition().resolved())
+                            .filter(_ ->
+                                    !source.isJoined()
+                                            && RandomRows.mayDraw(source.select(), scope))
+                            .flatMap(bound ->
+                                    builder.attempt(
+                                            () -> builder.build(bound, ScanType.DOUBLE), _ -> {}));
+            if (filter.isPresent()) {
+                take(other.condition(), RowExpr.Operation.LESS.of(draw, filter.get()));
+                remove(other);
+                return; // the scan would compute a second, equal filter only once
+            }
+        }
+    }
+
+    private void remove(Other other) {
+        others.removeIf(each -> each.condition().written().isAt(other.condition().written()));
+    }
+
     /// Takes the conditions on one tag from DuckDB's rest, and has their values listed first.
     void takeTagValues() {
         for (var other : List.copyOf(others)) {
             var filter = tagValues(other.condition().resolved());
             if (filter.isPresent()) {
                 take(other.condition(), filter.get());
-                others.removeIf(
-                        each -> each.condition().written().isAt(other.condition().written()));
+                remove(other);
             }
         }
     }
@@ -202,6 +228,20 @@ final class ScanFilter {
     /// Resolved.
     List<Expr> others() {
         return others.stream().map(each -> each.condition().resolved()).toList();
+    }
+
+    /// As [#others], without those of a join.
+    List<Expr> othersBeside(RelationNode join) {
+        var own = join.conditions().stream().flatMap(Trees::conjuncts).toList();
+        return others.stream()
+                .map(Other::condition)
+                .filter(each -> own.stream().noneMatch(each.written()::isAt))
+                .map(FlatRelation.Condition::resolved)
+                .toList();
+    }
+
+    void add(RowExpr filter) {
+        filters.add(filter);
     }
 
     /// Why the first of the others stays with DuckDB.

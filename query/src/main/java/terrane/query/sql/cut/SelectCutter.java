@@ -11,11 +11,13 @@ import terrane.query.plan.TableScan;
 import terrane.query.sql.analyze.Binder;
 import terrane.query.sql.analyze.SqlType;
 import terrane.query.sql.cut.join.JoinFilters;
+import terrane.query.sql.cut.lookup.WindowTotals;
 import terrane.query.sql.cut.relation.CommonTables;
 import terrane.query.sql.cut.relation.CutScope;
 import terrane.query.sql.cut.relation.FlatRelation;
 import terrane.query.sql.cut.relation.ScanAbility;
 import terrane.query.sql.cut.relation.Trees;
+import terrane.query.sql.cut.sample.RandomRows;
 import terrane.query.sql.cut.subquery.GroupConditions;
 import terrane.query.sql.cut.subquery.InnerConditions;
 import terrane.query.sql.cut.subquery.InnerOrder;
@@ -192,6 +194,7 @@ public final class SelectCutter {
         if (query.kind() == QueryNode.Kind.SELECT_NODE) {
             // The heading of a subquery has the names of its relations.
             Trees.keepHeadings(query, Expr.Kind.SUBQUERY, binder);
+            new RandomRows(query, scans, scopes.getLast()).rewrite();
             openSubqueries(query, scopes.getLast());
             RowNumbers.noteBound(query);
             WindowRewrite.apply(query, scans, scopes.getLast());
@@ -202,7 +205,7 @@ public final class SelectCutter {
             new SemiJoins(query, scans, binder).rewrite();
             var filters = new JoinFilters(query, scans, scopes.getLast());
             parts.addFilters(filters.ofJoins());
-            cutSelect(query, scopes.getLast());
+            cutSelect(query, scopes.getLast(), filters);
             parts.addFilters(filters.ofSubqueries());
         } else if (!query.node().path("setop_all").asBoolean(true)) {
             query.branches().forEach(this::listOnce);
@@ -233,6 +236,7 @@ public final class SelectCutter {
                     .filter(leaf -> isTable(leaf.node()))
                     .forEach(leaf -> inlineSingle(leaf, scope));
         }
+        WindowTotals.apply(select, scans, scope);
         WindowRewrite.applyToGroups(select, scans, scope);
         var order = new InnerOrder(select, scans, scope);
         order.removeUnused();
@@ -297,8 +301,8 @@ public final class SelectCutter {
     }
 
     /// At most one relation of a join gets groups: the others then count once for each of its rows.
-    private void cutSelect(QueryNode select, CutScope scope) {
-        var sources = new ArrayList<>(SelectSource.of(select, scans, binder));
+    private void cutSelect(QueryNode select, CutScope scope, JoinFilters filters) {
+        var sources = new ArrayList<>(SelectSource.of(select, scans, scope, filters));
         var reasons = new ArrayList<String>();
         if (Trees.isGrouping(select, binder.functions())) {
             for (var source : GroupingCut.bestFirst(sources, binder.functions())) {
@@ -313,7 +317,12 @@ public final class SelectCutter {
         }
         var noGroups = reasons.stream().findFirst();
         for (var source : sources) {
-            attempt(() -> new RowsCut(source, scope).cut(noGroups), reasons)
+            // Its first rows would hide that it has two values for a key.
+            var allRows =
+                    noGroups.or(() ->
+                            Optional.of("another scan looks its values up")
+                                    .filter(_ -> parts.looksUp(source.leaf())));
+            attempt(() -> new RowsCut(source, scope).cut(allRows), reasons)
                     .ifPresent(cut -> apply(cut, scope));
         }
     }
@@ -330,6 +339,10 @@ public final class SelectCutter {
     private void apply(Cut cut, CutScope scope) {
         var constants = new ArrayList<ScanConstants.Late>();
         for (var late : cut.late()) {
+            if (late.isLookup()) {
+                constants.add(late);
+                continue;
+            }
             var query = late.query().copy();
             cutQuery(query, scope);
             constants.add(new ScanConstants.Late(query, late.meaning()));

@@ -3,7 +3,8 @@ package terrane.query.sql.cut;
 import static terrane.query.plan.OtherQueryException.unless;
 
 import terrane.query.plan.TableScan;
-import terrane.query.sql.analyze.Binder;
+import terrane.query.sql.cut.join.JoinFilters;
+import terrane.query.sql.cut.lookup.JoinLookups;
 import terrane.query.sql.cut.relation.CutScope;
 import terrane.query.sql.cut.relation.FlatRelation;
 import terrane.query.sql.cut.relation.JoinTree;
@@ -33,9 +34,11 @@ record SelectSource(
         FlatRelation relation,
         RelationNode leaf,
         List<RelationNode> joins,
-        List<RelationNode> others) {
+        List<RelationNode> others,
+        JoinLookups lookups) {
     /// From the left.
-    static List<SelectSource> of(QueryNode select, Map<String, TableScan> scans, Binder binder) {
+    static List<SelectSource> of(
+            QueryNode select, Map<String, TableScan> scans, CutScope scope, JoinFilters filters) {
         var all = select.from().withParts().toList();
         var joins = all.stream().filter(each -> each.kind() == RelationNode.Kind.JOIN).toList();
         var sources = new ArrayList<SelectSource>();
@@ -49,9 +52,11 @@ record SelectSource(
                             .filter(each ->
                                     each.kind() != RelationNode.Kind.JOIN && !each.isAt(leaf))
                             .toList();
-            FlatRelation.within(select, leaf, scans, binder)
-                    .ifPresent(flat ->
-                            sources.add(new SelectSource(select, flat, leaf, joins, others)));
+            FlatRelation.within(select, leaf, scans, scope.binder())
+                    .ifPresent(flat -> {
+                        var lookups = filters.lookups(leaf, flat);
+                        sources.add(new SelectSource(select, flat, leaf, joins, others, lookups));
+                    });
         }
         return select.node().has("sample") ? List.of() : sources;
     }
@@ -77,7 +82,7 @@ record SelectSource(
         unless(
                 !isJoined() || Trees.parts(expression).noneMatch(this::isAlias),
                 "a name may be an alias or a column of another relation");
-        return relation.resolve(expression, select);
+        return lookups.mark(relation.resolve(expression, select));
     }
 
     /// Whether a name is no column of the relation, but the alias of something else.
@@ -108,12 +113,12 @@ record SelectSource(
                 || relation.resolveColumns(name).filter(Trees.copy(name)::equals).isEmpty();
     }
 
-    /// Those that a row must meet to have an effect: of WHERE and the inner joins above it, or of
-    /// the join that fills it with nulls.
+    /// Those that a row must meet to have an effect: of WHERE and the inner and semi joins above
+    /// it, or of the join that fills it with nulls.
     List<FlatRelation.Condition> conditions() {
         var inner =
                 JoinTree.above(leaf, select.from()).stream()
-                        .filter(join -> join.joinType().equals("INNER") && !join.isAsOf());
+                        .filter(join -> join.joinType().matches("INNER|SEMI") && !join.isAsOf());
         var ofJoins =
                 Stream.concat(inner, JoinTree.filling(leaf, select.from()).stream())
                         .flatMap(join -> join.conditions().stream())

@@ -4,10 +4,12 @@ import static terrane.query.plan.OtherQueryException.unless;
 
 import terrane.core.scan.RowExpr;
 import terrane.core.scan.RowExpr.Operation;
+import terrane.query.sql.analyze.Binder;
 import terrane.query.sql.analyze.SqlType;
 import terrane.query.sql.analyze.TableReference;
 import terrane.query.sql.cut.relation.FlatRelation;
 import terrane.query.sql.cut.relation.Trees;
+import terrane.query.sql.cut.time.BucketFinder;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.Expr.Kind;
 
@@ -64,6 +66,24 @@ final class TimeExprBuilder {
                             Rounding.floor(micros(arguments.getFirst()), MICROS_PER_SECOND);
                     default -> null;
                 });
+    }
+
+    /// The beginning of the time's bucket, after a cast.
+    ///
+    /// @param call has the length and the time
+    RowExpr bucket(Expr call, ScanType type, Binder binder) {
+        var time = call.argument(1);
+        var found = new BucketFinder(relation, binder, values::sqlType).find(call);
+        unless(
+                relation.stored(time).isPresent() && found.isPresent(),
+                "the scan does not compute " + call.function());
+        var length = found.orElseThrow().length();
+        var phase = new RowExpr.WholeValue(found.orElseThrow().phase());
+        var number = Rounding.floor(Operation.SUBTRACT.of(values.build(time), phase), length);
+        var start =
+                Operation.ADD.of(
+                        Operation.MULTIPLY.of(number, new RowExpr.WholeValue(length)), phase);
+        return values.type(time).convert(start, type);
     }
 
     boolean isInterval(Expr expression) {

@@ -4,7 +4,6 @@ import static terrane.query.plan.OtherQueryException.unless;
 
 import terrane.query.sql.tree.SqlNodes;
 
-import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.util.stream.Stream;
@@ -40,23 +39,7 @@ final class Samples {
                             && select.path("modifiers").isEmpty(),
                     "it does more than select the rows of its SAMPLE clause");
             owner.remove("sample");
-            takeAtRandom(select, sample.path("sample_size").path("value"));
+            SqlNodes.takeAtRandom(select, sample.path("sample_size").path("value").asLong(0));
         }
-    }
-
-    private static void takeAtRandom(ObjectNode select, JsonNode count) {
-        var modifiers = select.putArray("modifiers");
-        modifiers
-                .addObject()
-                .put("type", "ORDER_MODIFIER")
-                .putArray("orders")
-                .addObject()
-                .put("type", "ORDER_DEFAULT")
-                .put("null_order", "ORDER_DEFAULT")
-                .set("expression", SqlNodes.call("random"));
-        modifiers
-                .addObject()
-                .put("type", "LIMIT_MODIFIER")
-                .set("limit", SqlNodes.integer(count.asLong(0)));
     }
 }

@@ -107,6 +107,12 @@ public final class SqlNodes {
         return node;
     }
 
+    public static ObjectNode isNotNull(JsonNode value) {
+        var node = expression("OPERATOR", "OPERATOR_IS_NOT_NULL");
+        node.putArray("children").add(value);
+        return node;
+    }
+
     public static ObjectNode not(JsonNode condition) {
         var node = expression("OPERATOR", "OPERATOR_NOT");
         node.putArray("children").add(condition);
@@ -172,5 +178,19 @@ public final class SqlNodes {
             object.remove(List.of("query_location", "query_location_length"));
         }
         node.valueStream().forEach(SqlNodes::removePositions);
+    }
+
+    /// Gives a SELECT `ORDER BY random() LIMIT count` in the place of its modifiers.
+    public static void takeAtRandom(ObjectNode select, long count) {
+        var modifiers = select.putArray("modifiers");
+        modifiers
+                .addObject()
+                .put("type", "ORDER_MODIFIER")
+                .putArray("orders")
+                .addObject()
+                .put("type", "ORDER_DEFAULT")
+                .put("null_order", "ORDER_DEFAULT")
+                .set("expression", call("random"));
+        modifiers.addObject().put("type", "LIMIT_MODIFIER").set("limit", integer(count));
     }
 }

@@ -6,8 +6,10 @@ import terrane.core.table.ColumnType;
 import terrane.query.plan.CutSelect.Meaning;
 import terrane.query.plan.TableScan;
 import terrane.query.sql.analyze.SqlType;
+import terrane.query.sql.cut.lookup.JoinLookups;
 import terrane.query.sql.cut.relation.Comparison;
 import terrane.query.sql.cut.relation.CutScope;
+import terrane.query.sql.cut.relation.FlatRelation;
 import terrane.query.sql.cut.relation.JoinTree;
 import terrane.query.sql.cut.relation.LabelReads;
 import terrane.query.sql.cut.relation.Trees;
@@ -33,15 +35,14 @@ public final class JoinFilters {
 
     private final JoinOrder order;
 
+    /// A copy of the SELECT, if it joins.
+    private final QueryNode uncut;
+
     /// Call this before the SELECT is cut.
     public JoinFilters(QueryNode select, Map<String, TableScan> scans, CutScope scope) {
         this.select = select;
         this.scope = scope;
-        var all =
-                select.from()
-                        .withParts()
-                        .filter(part -> part.kind() != RelationNode.Kind.JOIN)
-                        .toList();
+        var all = leaves(select);
         boolean hasPartners =
                 all.size() > 1 || Trees.conjuncts(select).stream().anyMatch(Trees::isInSubquery);
         boolean isTried = hasPartners && all.size() <= LEAVES_MAX && !select.node().has("sample");
@@ -50,6 +51,32 @@ public final class JoinFilters {
                         .filter(_ -> isTried)
                         .map(leaf -> JoinLeaf.of(leaf, select, scans, scope));
         this.order = new JoinOrder(select, leaves.toList(), scope.functions());
+        this.uncut = all.size() > 1 && isTried ? select.copy() : select;
+    }
+
+    private static List<RelationNode> leaves(QueryNode select) {
+        return select.from()
+                .withParts()
+                .filter(part -> part.kind() != RelationNode.Kind.JOIN)
+                .toList();
+    }
+
+    /// What the scan of one relation may look up in the others. Call this before the SELECT is cut.
+    public JoinLookups lookups(RelationNode target, FlatRelation table) {
+        var copies = leaves(uncut);
+        var earlier = order.sorted().stream().takeWhile(leaf -> !leaf.node().isAt(target)).toList();
+        var others = new ArrayList<JoinLookups.Other>();
+        for (int i = 0; i < order.leaves().size() && scope.ability().hasLookups(); i++) {
+            var leaf = order.leaves().get(i);
+            if (!leaf.node().isAt(target)) {
+                boolean isEarlier =
+                        earlier.stream().anyMatch(each -> each.node().isAt(leaf.node()));
+                others.add(
+                        new JoinLookups.Other(
+                                leaf.node(), copies.get(i), isEarlier, leaf.isFlat()));
+            }
+        }
+        return new JoinLookups(select, uncut, target, table, others, scope);
     }
 
     /// Call this before the SELECT is cut.

@@ -1,7 +1,7 @@
 package terrane.query.sql.cut.relation;
 
-/// What pieces may ask of scans. Each has all that those before it have, but the last two exclude
-/// each other.
+/// What pieces may ask of scans. Up to [#LOOKUPS], each has all that those before it have. The
+/// others add to [#TEXTS].
 public enum ScanAbility {
     BASIC,
 
@@ -9,13 +9,32 @@ public enum ScanAbility {
     WINDOWS,
 
     /// Texts in lower case, their lengths, the first rows for each value of a field, windows by
-    /// buckets of time, percentiles of windows, and sketches.
+    /// buckets of time, percentiles of windows, sketches, functions of `math.h`, and samples.
     TEXTS,
+
+    /// Values of joined relations. A statement is first cut with these.
+    LOOKUPS,
+
     /// What stands above the last rows of many partitions. Tried once a piece has had too many.
     LAST_ROWS,
 
     /// The same for many groups by tags and buckets of time.
-    BUCKETS;
+    BUCKETS,
+
+    /// Aggregates over whole partitions as a join with groups. Tried if the scans cannot hold the
+    /// partitions.
+    TOTALS;
+
+    /// Whether a scan may look up the values of a joined relation. A cut for last rows or buckets
+    /// would be lost if that fails.
+    public boolean hasLookups() {
+        return this == LOOKUPS || this == TOTALS;
+    }
+
+    /// Whether a region may ask for a second cut.
+    public boolean isFirstCut() {
+        return this == TEXTS || this == LOOKUPS;
+    }
 
     public boolean isSecondCut() {
         return this == LAST_ROWS || this == BUCKETS;

@@ -173,6 +173,15 @@ public final class Trees {
                 && condition.node().path("comparison_type").asString("").equals("COMPARE_EQUAL");
     }
 
+    /// Copies whose aliases are a prefix and their place.
+    public static Stream<Expr> named(List<Expr> values, String prefix) {
+        var items = values.stream().map(Trees::copy).toList();
+        for (int i = 0; i < items.size(); i++) {
+            items.get(i).nameAs(prefix + i);
+        }
+        return items.stream();
+    }
+
     /// @param conditions are copied
     public static QueryNode select(List<Expr> items, RelationNode from, List<Expr> conditions) {
         var select = QueryNode.select(items, from);

@@ -291,7 +291,7 @@ public final class UnionGroups {
                 typed.isEmpty()
                         ? branch.copy()
                         : QueryNode.select(typed, RelationNode.subquery(branch.copy(), "__branch"));
-        var items = Stream.concat(named(keys, KEY), named(partials, PART)).toList();
+        var items = Stream.concat(Trees.named(keys, KEY), Trees.named(partials, PART)).toList();
         var groups =
                 Trees.select(items, RelationNode.subquery(rows, select.from().name()), conditions);
         groups.node().put("aggregate_handling", "FORCE_AGGREGATES");
@@ -301,13 +301,5 @@ public final class UnionGroups {
     private Expr cast(Expr value, SqlType type) {
         return Trees.copy(scope.binder().parse("CAST(x AS %s)".formatted(type.name())))
                 .withChild(value);
-    }
-
-    private static Stream<Expr> named(List<Expr> values, String prefix) {
-        var items = values.stream().map(Trees::copy).toList();
-        for (int i = 0; i < items.size(); i++) {
-            items.get(i).nameAs(prefix + i);
-        }
-        return items.stream();
     }
 }

@@ -1,0 +1,5 @@
+/// Logarithms, powers and trigonometry as expressions of a scan, computed as DuckDB computes them.
+@NullMarked
+package terrane.query.sql.cut.math;
+
+import org.jspecify.annotations.NullMarked;
