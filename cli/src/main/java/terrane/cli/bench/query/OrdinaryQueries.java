@@ -87,6 +87,14 @@ public final class OrdinaryQueries {
               FROM %1$s GROUP BY region
             many-medians: SELECT avg(m) FROM (SELECT median(usage_nice) AS m FROM %1$s GROUP BY \
               usage_user, usage_system, usage_idle)
+            outliers: SELECT * FROM %1$s WINDOW team AS (PARTITION BY team) QUALIFY \
+              abs(usage_user - avg(usage_user) OVER team) > 3 * stddev(usage_user) OVER team
+            weighted-join: SELECT region, sum(usage_user * usage_system / peak) FROM %1$s JOIN \
+              (SELECT hostname, max(usage_idle) + 1 AS peak FROM %1$s GROUP BY 1) USING (hostname) \
+              GROUP BY region
+            logarithms: SELECT region, exp(avg(ln(1 + usage_user * usage_idle))) FROM %1$s GROUP \
+              BY region
+            random-rows: SELECT * FROM %1$s ORDER BY random() LIMIT 100
             each-time: SELECT greptime_timestamp, region, max(usage_user) FROM %1$s GROUP BY 1, 2
             heat-map: SELECT date_trunc('minute', greptime_timestamp), floor(usage_user / 10), \
               count(*) FROM %1$s GROUP BY 1, 2
