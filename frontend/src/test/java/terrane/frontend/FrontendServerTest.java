@@ -596,7 +596,7 @@ class FrontendServerTest {
                 .contains("[\"method\",\"DISTRIBUTED: ")
                 .contains("[\"on each datanode\",\"SELECT host, ")
                 .doesNotContain("on the frontend\"");
-        var deviation = "EXPLAIN SELECT stddev(ln(usage)) FROM cpu";
+        var deviation = "EXPLAIN SELECT stddev(gamma(usage)) FROM cpu";
         assertThat(output(sql(deviation)))
                 .contains("EXPORT_STATE", "[\"on the frontend\",\"SELECT finalize(combine_aggr(");
         assertThat(output(sql("SET datanode_query = FALSE; " + deviation)))
