@@ -32,7 +32,8 @@ public record Release(int format, String commit) {
                     new Release(15, "1d03e529"),
                     new Release(16, "73b2dc34"),
                     new Release(17, "cdb3c7b2"),
-                    new Release(18, "c4a94399"));
+                    new Release(18, "c4a94399"),
+                    new Release(19, "bbbfee93"));
 
     private static final Path ROOT = Path.of(System.getProperty("terrane.root", "../.."));
 
