@@ -6,6 +6,7 @@ import {cause, nameOf, regionOrHeir} from "./model.js";
 import {Balance, Stays} from "./balance.js";
 import {quoteName} from "./data/api.js";
 import {Heat} from "./heat.js";
+import {useHeld} from "./held.js";
 import {MoveTable, Stages} from "./moves.js";
 import {RepartitionButtons, RepartitionNote, Repartitions, kindOf, runningRepartition} from "./repartitions.js";
 import {Spark, total} from "./spark.js";
@@ -102,24 +103,28 @@ function useWidth() {
 function Lanes({cluster, measure, setMeasure, chosen, choose, move}) {
   const [bar, width] = useWidth(), [picked, setCarried] = useState(null), {idle, weigh} = weights(cluster, measure);
   const carried = cluster.regions.some(region => region.id === picked?.id) ? picked : null;
-  const sum = node => node.regions.reduce((all, region) => all + weigh(region), 0);
-  const mean = cluster.datanodes.reduce((all, node) => all + sum(node), 0) / cluster.datanodes.length;
-  const widest = Math.max(...cluster.datanodes.map(sum), mean * 1.15);
+  const sum = (node, of = weigh) => node.regions.reduce((all, region) => all + of(region), 0);
+  const meanOf = (nodes, of) => nodes.reduce((all, node) => all + sum(node, of), 0) / nodes.length;
+  // Tiles have the places and lengths of `held`, and current figures. A move of the chosen region is shown at once.
+  const current = new Map(cluster.regions.map(region => [region.id, region]));
+  const [held, pointer] = useHeld(cluster, `${measure} ${chosen} ${current.get(chosen)?.peer}`), {idle: equal, weigh: length} = weights(held, measure);
+  const mean = meanOf(cluster.datanodes, weigh), heldMean = meanOf(held.datanodes, length);
+  const widest = Math.max(...held.datanodes.map(node => sum(node, length)), heldMean * 1.15);
   const unit = measure === "writes" ? value => html`<b>${short(value)}</b> rows/s` : value => html`<b>${bytes(value)}</b>`;
   const grab = useDrag(cluster, setCarried, move);
   const keys = useKeys(cluster, carried, setCarried, choose, move);
   return html`<section>
-    <h2>Datanodes <small>${idle ? measure === "writes" ? "less than a row a second, so all tiles are equally long" : "no region has files yet" : "a bar is the load of a node, a tile a region"}</small>
+    <h2>Datanodes <small>${equal ? measure === "writes" ? "less than a row a second, so all tiles are equally long" : "no region has files yet" : "a bar is the load of a node, a tile a region"}</small>
       <span class="choice" role="group" aria-label="Length of the tiles">${["writes", "size"].map(name => html`<button key=${name} aria-pressed=${measure === name} onClick=${() => setMeasure(name)}>${name}</button>`)}</span></h2>
-    <div class="legend">${cluster.tables.slice(0, TABLES_MAX).map((table, at) => html`<span key=${table} class="key" style=${`--hue:${hue(at)}`}>${table}</span>`)}
-      ${cluster.tables.length > TABLES_MAX ? html`<span>and ${cluster.tables.length - TABLES_MAX} more</span>` : null}</div>
-    <div class="lanes" onKeyDown=${keys}>
+    <div class="legend">${held.tables.slice(0, TABLES_MAX).map((table, at) => html`<span key=${table} class="key" style=${`--hue:${hue(at)}`}>${table}</span>`)}
+      ${held.tables.length > TABLES_MAX ? html`<span>and ${held.tables.length - TABLES_MAX} more</span>` : null}</div>
+    <div class="lanes" onKeyDown=${keys} ...${pointer}>
       <div class="ruler"><i></i><div ref=${bar}></div><i></i></div>
       ${cluster.datanodes.map(node => html`<div key=${node.id} class=${`lane ${carried?.to === node.id ? "over" : ""} ${node.alive ? "" : "gone"}`} data-peer=${node.id}>
         <div class="name"><b>datanode ${node.id}</b><small>${node.isDraining ? html`<a href="#nodes">${node.drain.state === "DRAINED" ? "drained" : `drains, ${node.regions.length} left`}</a>` : node.alive ? count(node.regions.length, "region") : html`<span class="warn">gone ${node.last_seen ? `since ${clock(node.last_seen)}` : ""}</span>`}</small></div>
         <div class="bar">
-          <${Tiles} regions=${node.regions} weigh=${weigh} share=${value => value / widest} width=${width} chosen=${chosen} carried=${carried} choose=${choose} grab=${grab} measure=${idle ? "" : measure}/>
-          ${idle ? null : html`<i class="mean" style=${`left:${100 * mean / widest}%`}></i>`}
+          <${Tiles} regions=${held.datanodes.find(one => one.id === node.id)?.regions ?? []} current=${current} weigh=${length} share=${value => value / widest} width=${width} chosen=${chosen} carried=${carried} choose=${choose} grab=${grab} measure=${idle ? "" : measure}/>
+          ${equal ? null : html`<i class="mean" style=${`left:${100 * heldMean / widest}%`}></i>`}
         </div>
         <div class="load">${idle ? html`<span>idle</span>` : html`<span>${unit(sum(node))}</span><small class=${sum(node) > mean * BUSY && (measure === "size" || cluster.load > IDLE) ? "warn" : ""}>${number(sum(node) / mean, 2)} × mean</small>`}</div>
       </div>`)}
@@ -130,13 +135,13 @@ function Lanes({cluster, measure, setMeasure, chosen, choose, move}) {
   </section>`;
 }
 
-function Tiles({regions, weigh, share, width, chosen, carried, choose, grab, measure}) {
+function Tiles({regions, current, weigh, share, width, chosen, carried, choose, grab, measure}) {
   const small = regions.length > TILES_MAX ? regions.filter(region => share(weigh(region)) < .01 && region.id !== chosen) : [];
   const shown = small.length > 1 ? regions.filter(region => !small.includes(region)) : regions;
   const label = region => measure === "writes" ? short(region.rate) : measure === "size" ? bytes(region.bytes ?? 0) : "";
-  return html`${shown.map((region, at) => {
-    const pixels = share(weigh(region)) * width;
-    return html`<button key=${region.id} class=${`tile ${region.id === chosen ? "on" : ""} ${carried?.id === region.id ? "carried" : ""}`} data-region=${region.id} tabindex=${at === 0 || region.id === chosen ? 0 : -1} style=${`--hue:${region.hue};width:${100 * share(weigh(region))}%`}
+  return html`${shown.map((placed, at) => {
+    const region = current?.get(placed.id) ?? placed, part = share(weigh(placed)), pixels = part * width;
+    return html`<button key=${region.id} class=${`tile ${region.id === chosen ? "on" : ""} ${carried?.id === region.id ? "carried" : ""}`} data-region=${region.id} tabindex=${at === 0 || region.id === chosen ? 0 : -1} style=${`--hue:${placed.hue};width:${100 * part}%`}
       aria-label=${`${nameOf(region)}, ${short(region.rate)} rows per second`} title=${`${nameOf(region)}${region.holds ? `: ${region.holds}` : ""}\n${short(region.rate)} rows/s`}
       onPointerDown=${grab ? event => grab(event, region) : null} onClick=${() => choose(region.id === chosen ? null : region.id)}>
       ${pixels > 20 ? html`<b>${pixels > 38 || !region.holds ? html`<span>${region.title}</span>` : null}${region.holds ? region.number : null}</b>` : null}${pixels > 38 ? html`<small>${label(region)}</small>` : null}</button>`;

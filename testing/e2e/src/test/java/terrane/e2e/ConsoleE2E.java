@@ -2,12 +2,17 @@ package terrane.e2e;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
+
+import static java.util.Objects.requireNonNull;
 
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.assertions.LocatorAssertions;
 import com.microsoft.playwright.options.AriaRole;
+import com.microsoft.playwright.options.BoundingBox;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -90,6 +95,73 @@ class ConsoleE2E {
         assertThat(tile).hasAccessibleName(Pattern.compile("^" + table + "[ ,]"));
     }
 
+    /// Puts the pointer on a tile. Tiles follow the cluster until the pointer is among them, and
+    /// then end the change that they have begun.
+    private static void pointAt(Page page, Locator tile) {
+        var lanes = page.locator(".lanes");
+        lanes.locator(".name").first().hover();
+        lanes.evaluate(
+                """
+                lanes => Promise.allSettled(
+                    lanes.getAnimations({subtree: true}).map(change => change.finished))
+                """);
+        tile.hover();
+    }
+
+    @Test
+    void tileStaysUnderThePointerWhileTheClusterChanges(TestCluster cluster) throws Exception {
+        cluster.sql(
+                """
+                CREATE TABLE busy (host STRING PRIMARY KEY, ts TIMESTAMP(3) TIME INDEX)
+                PARTITION BY HASH (host) PARTITIONS 6
+                """);
+        var page = browser.open(cluster.frontendHttp(), "cluster");
+        var tile = page.locator("[data-region='%s']".formatted(region(cluster).region()));
+        var busy = page.locator(".tile[aria-label^='busy ']");
+        assertThat(busy).hasCount(6);
+        pointAt(page, tile);
+        var before = box(tile);
+        cluster.sql(
+                """
+                CREATE TABLE later (host STRING PRIMARY KEY, ts TIMESTAMP(3) TIME INDEX)
+                PARTITION BY HASH (host) PARTITIONS 3
+                """);
+
+        await("the page shows the load")
+                .pollInSameThread()
+                .atMost(MOVE_TIMEOUT)
+                .until(() -> {
+                    writeBusy(cluster);
+                    page.mouse().move(before.x + 1, before.y + 2);
+                    page.mouse().move(before.x + 2, before.y + 2);
+                    return requireNonNull(busy.first().getAttribute("aria-label"))
+                            .matches(".*, [1-9].*");
+                });
+        pointAt(page, tile);
+        assertThat(page.locator(".tile[aria-label^='later ']")).hasCount(0);
+        assertThat(box(tile).x).isCloseTo(before.x, within(0.5));
+        assertThat(box(tile).width).isCloseTo(before.width, within(0.5));
+
+        page.locator("header").hover();
+        await("the tiles follow the load again")
+                .pollInSameThread()
+                .atMost(MOVE_TIMEOUT)
+                .until(() -> {
+                    writeBusy(cluster);
+                    return box(busy.first()).width > 2 * box(tile).width;
+                });
+        browser.finish(page, "pointer");
+        cluster.sql("DROP TABLE busy NOW; DROP TABLE later NOW");
+    }
+
+    private static BoundingBox box(Locator tile) {
+        return requireNonNull(tile.boundingBox());
+    }
+
+    private static void writeBusy(TestCluster cluster) throws Exception {
+        cluster.sql("INSERT INTO busy SELECT 'h' || range, now() FROM range(60)");
+    }
+
     @Test
     void tileThatIsDraggedToAnotherDatanodeMovesItsRegion(TestCluster cluster) {
         int from = leader(cluster);
@@ -97,14 +169,14 @@ class ConsoleE2E {
         var page = browser.open(cluster.frontendHttp(), "cluster");
         var tile = page.locator("[data-region='%s']".formatted(region(cluster).region()));
         assertNamed(tile, "shown");
-        tile.hover();
+        pointAt(page, tile);
         page.mouse().down();
         page.locator("[data-peer='%d'] .name".formatted(to)).hover();
         page.mouse().up();
         awaitText(page.locator("aside"), "Now on datanode " + to);
         awaitLeader(cluster, to);
 
-        tile.focus();
+        page.locator("[data-peer='%d']".formatted(to)).locator(tile).focus();
         page.keyboard().press("Space");
         for (int step = 0; step < TestCluster.DATANODES - 1; step++) {
             page.keyboard().press("ArrowDown");
@@ -128,6 +200,7 @@ class ConsoleE2E {
                         "[data-region='%s']".formatted(admin.route("halved").getFirst().region()));
         var panel = page.locator("aside");
 
+        pointAt(page, parent);
         parent.click();
         ConsoleBrowser.labelled(page, "Split halved 0").click();
         awaitText(panel, "The split of halved 0 → 1, 2 took");
@@ -153,7 +226,9 @@ class ConsoleE2E {
         int to = (leader(cluster) + 1) % TestCluster.DATANODES;
         pin(cluster, "&peer_ids=" + to);
         var page = browser.open(cluster.frontendHttp(), "cluster");
-        page.locator("[data-region='%s']".formatted(region(cluster).region())).click();
+        var tile = page.locator("[data-region='%s']".formatted(pinned));
+        pointAt(page, tile);
+        tile.click();
         awaitText(page.locator("aside"), "why it stays");
         page.locator(".run-plan button").click();
         awaitText(page.locator(".balance"), "started");
