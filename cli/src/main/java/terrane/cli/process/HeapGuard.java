@@ -13,17 +13,13 @@ import java.util.function.LongSupplier;
 
 /// Ends reads before they exhaust the heap. Each use of memory has a limit, but together these are
 /// more than a heap, and some count their bytes only roughly.
-
 public final class HeapGuard implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(HeapGuard.class.getName());
 
-    /// For ended reads to give their memory back. Then more are ended.
+    /// For ended reads to give their memory back. Until then no more reads are admitted.
     private static final Duration ENDING_TIMEOUT = Duration.ofMillis(500);
 
-    private static final Duration ENDING_INTERVAL = Duration.ofMillis(10);
-
     private final JavaHeap heap;
-    private final HeapPressure pressure;
     private final LongSupplier clearCaches;
     private final Clock clock;
     private final List<ReadGate> gates = new CopyOnWriteArrayList<>();
@@ -39,7 +35,6 @@ public final class HeapGuard implements AutoCloseable {
     /// @param clearCaches returns about how many bytes it has freed
     public HeapGuard(JavaHeap heap, LongSupplier clearCaches, Clock clock) {
         this.heap = heap;
-        this.pressure = new HeapPressure(heap.maxBytes());
         this.clearCaches = clearCaches;
         this.clock = clock;
         this.changedNanos = clock.nanos();
@@ -67,18 +62,17 @@ public final class HeapGuard implements AutoCloseable {
     /// @return the time until the next check
     Duration check() {
         var counts = gates.stream().map(ReadGate::counts).toList();
-        if (counts.stream().anyMatch(each -> each.ending() > 0) && !hasWaited(ENDING_TIMEOUT)) {
-            return ENDING_INTERVAL;
-        }
+        int running = counts.stream().mapToInt(ReadGate.Counts::running).sum();
+        var pressure = new HeapPressure(heap.maxBytes(), running);
         long used = heap.oldBytes();
         liveBytes = Math.min(liveBytes, used);
         var interval = pressure.checkInterval(used);
-        if (used > pressure.alarmBytes(liveBytes)
-                && counts.stream().anyMatch(each -> each.running() > 0)) {
-            makeRoom();
+        if (used > pressure.alarmBytes(liveBytes) && running > 0) {
+            makeRoom(pressure);
         } else if (counts.stream().anyMatch(ReadGate.Counts::isLimited)) {
+            boolean isEnding = counts.stream().anyMatch(each -> each.ending() > 0);
             var widening = pressure.wideningInterval(used);
-            if (hasWaited(widening)) {
+            if (hasWaited(widening) && (!isEnding || hasWaited(ENDING_TIMEOUT))) {
                 gates.forEach(ReadGate::widen);
                 changedNanos = clock.nanos();
             }
@@ -91,7 +85,7 @@ public final class HeapGuard implements AutoCloseable {
         return clock.passed(changedNanos + time.toNanos());
     }
 
-    private void makeRoom() {
+    private void makeRoom(HeapPressure pressure) {
         heap.collect();
         liveBytes = heap.oldBytes();
         if (!pressure.isTight(liveBytes)) {
@@ -105,7 +99,6 @@ public final class HeapGuard implements AutoCloseable {
             ended += kept < reads ? gate.shed(kept) : 0;
         }
         if (ended > 0) {
-
             changedNanos = clock.nanos();
         }
         LOG.log(

@@ -7,7 +7,8 @@ import java.lang.management.MemoryType;
 public interface JavaHeap {
     long maxBytes();
 
-    /// Of the objects that have survived a collection. Some may be garbage by now.
+    /// Of the objects that have survived a collection, and of new ones if there is no room to keep
+    /// them. Some may be garbage by now.
     long oldBytes();
 
     /// Stops all threads, and leaves only what lives.
@@ -26,17 +27,21 @@ public interface JavaHeap {
 
             @Override
             public long oldBytes() {
-                long bytes = 0;
+                long old = 0;
+                long eden = 0;
+                long oldMax = 0;
                 for (var pool : pools) {
-                    // The serial collector leaves in Eden what its old generation has no room for.
-                    // From then on it could fill the rest between two collections, so all of that
-                    // counts.
-                    boolean isNew =
-                            pool.getName().contains("Eden")
-                                    && pool.getCollectionUsage().getUsed() == 0;
-                    bytes += isNew ? 0 : pool.getUsage().getUsed();
+                    var usage = pool.getUsage();
+                    if (pool.getName().contains("Eden")) {
+                        eden += usage.getUsed();
+                    } else {
+                        old += usage.getUsed();
+                        oldMax = Math.max(oldMax, usage.getMax());
+                    }
                 }
-                return bytes;
+                // The serial collector leaves in Eden what its old generation has no room for. So
+                // the heap can fill up without any collection that would show it.
+                return old + eden > oldMax ? old + eden : old;
             }
 
             @Override

@@ -2,6 +2,7 @@ package terrane.cli.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -13,9 +14,11 @@ import java.time.Duration;
 class HeapGuardTest {
     private final ReadGate gate = new ReadGate("datanode", Duration.ZERO);
     private final FakeHeap heap = new FakeHeap();
-    private final HeapGuard guard = new HeapGuard(heap, () -> heap.cached, new SystemClock());
+    private final HeapGuard guard =
+            new HeapGuard(heap, () -> heap.cached * heap.unit, new SystemClock());
 
     private static final class FakeHeap implements JavaHeap {
+        private long unit = 8 << 20;
         private long live;
         private long garbage;
         private long cached;
@@ -23,12 +26,12 @@ class HeapGuardTest {
 
         @Override
         public long maxBytes() {
-            return 1_000;
+            return 1_000 * unit;
         }
 
         @Override
         public long oldBytes() {
-            return live + garbage;
+            return (live + garbage) * unit;
         }
 
         @Override
@@ -54,10 +57,7 @@ class HeapGuardTest {
         heap.live = live;
         heap.garbage = garbage;
         heap.cached = cached;
-        guard.add(gate);
-        for (int i = 0; i < reads; i++) {
-            var _ = gate.enter(_ -> {});
-        }
+        begin(reads);
 
         // A heap that has not grown is not collected again.
         var _ = guard.check();
@@ -65,5 +65,37 @@ class HeapGuardTest {
 
         assertThat(heap.collections).isEqualTo(collections);
         assertThat(gate.counts().running()).isEqualTo(left);
+    }
+
+    @Test
+    void moreReadsEndIfTheHeapGrowsBeforeTheFirstHaveEnded() {
+        begin(40);
+        heap.live = 880;
+        var _ = guard.check();
+        assertThat(gate.counts().ending()).isEqualTo(20);
+
+        heap.live = 930;
+        var _ = guard.check();
+
+        assertThat(gate.counts().running()).isEqualTo(5);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"6, 6", "60, 30"})
+    void manyReadsOfASmallHeapEndSooner(int reads, int left) {
+        heap.unit = 200_000;
+        heap.live = 780;
+        begin(reads);
+
+        var _ = guard.check();
+
+        assertThat(gate.counts().running()).isEqualTo(left);
+    }
+
+    private void begin(int reads) {
+        guard.add(gate);
+        for (int i = 0; i < reads; i++) {
+            var _ = gate.enter(_ -> {});
+        }
     }
 }

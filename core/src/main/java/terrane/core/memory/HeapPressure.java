@@ -3,18 +3,23 @@ package terrane.core.memory;
 import java.time.Duration;
 
 /// Decides from the use of a heap when reads must make room.
-
-public record HeapPressure(long heapBytes) {
+///
+/// @param allReads that run in the process
+public record HeapPressure(long heapBytes, int allReads) {
     /// A collection of a large heap takes seconds, so it is put off for longer.
     private static final long RESERVE_BYTES_MAX = 1L << 30;
+
+    /// About what a stream sends ahead of its reader, also of one that is about to end.
+    private static final long BYTES_PER_READ = 4 << 20;
 
     /// So few reads may fill more of the heap: without the others, each would gain little.
     private static final int FEW_READS = 4;
 
     /// How fast queries can fill a heap.
-    private static final long BYTES_PER_MILLI = 1 << 20;
+    private static final long BYTES_PER_MILLI = 4 << 20;
 
-    private static final long CHECK_MILLIS_MIN = 10;
+    private static final long CHECK_MILLIS_MIN = 2;
+    private static final long IDLE_CHECK_MILLIS_MIN = 10;
     private static final long CHECK_MILLIS_MAX = 1_000;
 
     private static final Duration QUICK_WIDENING = Duration.ofMillis(100);
@@ -22,7 +27,9 @@ public record HeapPressure(long heapBytes) {
 
     /// What reads may still take between an alarm and their end.
     private long reserveBytes() {
-        return Math.min(RESERVE_BYTES_MAX, heapBytes / 8);
+        return Math.min(
+                RESERVE_BYTES_MAX,
+                Math.clamp(allReads * BYTES_PER_READ, heapBytes / 8, heapBytes / 4));
     }
 
     /// The use, garbage included, above which a collection must find out how much lives.
@@ -53,7 +60,7 @@ public record HeapPressure(long heapBytes) {
         return Duration.ofMillis(
                 Math.clamp(
                         (alarmBytes(0) - usedBytes) / BYTES_PER_MILLI,
-                        CHECK_MILLIS_MIN,
+                        allReads > 0 ? CHECK_MILLIS_MIN : IDLE_CHECK_MILLIS_MIN,
                         CHECK_MILLIS_MAX));
     }
 

@@ -36,7 +36,7 @@ class OverloadE2E {
     private static final int WRITTEN_ROWS = 30_000;
     private static final int ROWS = 6_000;
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
-    private static final Pattern SHED = Pattern.compile("(?m)^terrane_\\w+_shed_\\w+ [1-9]");
+    private static final Pattern SHED = Pattern.compile("(?m)^terrane_\\w+_shed_\\w+ (\\S+)");
 
     private final List<Socket> clients = new ArrayList<>();
 
@@ -93,6 +93,21 @@ class OverloadE2E {
             askForTooMuch(cluster);
             abandonQuery(cluster);
             stallReaders(cluster);
+            checkProcesses(cluster);
+        }
+    }
+
+    /// Each burst is a race between the readers and the guard of the heap.
+    @Test
+    @Tag("soak")
+    void aSmallFrontendSurvivesManyBursts() throws Exception {
+        try (var cluster = start("frontend")) {
+            writeSparseRows(cluster);
+            fill(cluster);
+            for (int burst = 0; burst < 20; burst++) {
+                askUntilShed(cluster);
+                leave(cluster);
+            }
             checkProcesses(cluster);
         }
     }
@@ -209,17 +224,22 @@ class OverloadE2E {
 
     private void stallReaders(TestCluster cluster) throws IOException, InterruptedException {
         fill(cluster);
-        for (int i = 0; i < READERS; i++) {
-            ask(
-                    cluster,
-                    "SELECT * FROM t " + List.of("", "ORDER BY ts DESC", "LIMIT 5900").get(i % 3));
-        }
-        await().atMost(TIMEOUT).until(() -> hasShed(cluster));
+        askUntilShed(cluster);
         cluster.sql("INSERT INTO t VALUES (-1, 'during')");
         leave(cluster);
 
         assertThat(cluster.sql("SELECT * FROM t ORDER BY ts").length()).isGreaterThan(ROWS * 9_600);
         assertThat(cluster.sql("SELECT count(*) FROM t")).contains("[[" + (ROWS + 1) + "]]");
+    }
+
+    private void askUntilShed(TestCluster cluster) throws IOException, InterruptedException {
+        double before = countShed(cluster);
+        for (int i = 0; i < READERS; i++) {
+            ask(
+                    cluster,
+                    "SELECT * FROM t " + List.of("", "ORDER BY ts DESC", "LIMIT 5900").get(i % 3));
+        }
+        await().atMost(TIMEOUT).until(() -> countShed(cluster) > before);
     }
 
     /// Long texts of one series, in files that overlap.
@@ -266,7 +286,7 @@ class OverloadE2E {
         return cluster.calls().sql(cluster.frontendHttp(), sql, Map.of()).body();
     }
 
-    private static boolean hasShed(TestCluster cluster) throws IOException, InterruptedException {
+    private static double countShed(TestCluster cluster) throws IOException, InterruptedException {
         var metrics =
                 new StringBuilder(
                         cluster.calls()
@@ -278,6 +298,9 @@ class OverloadE2E {
                             .get("http://" + cluster.datanodeHttp(peer) + "/metrics")
                             .body());
         }
-        return SHED.matcher(metrics).find();
+        return SHED.matcher(metrics)
+                .results()
+                .mapToDouble(count -> Double.parseDouble(count.group(1)))
+                .sum();
     }
 }
