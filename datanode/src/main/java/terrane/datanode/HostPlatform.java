@@ -29,7 +29,8 @@ public interface HostPlatform {
     /// @param allocator for rows on their way into the engine and out of it
     RegionEngine engine(DuckDatabase.Settings settings, BufferAllocator allocator);
 
-    /// The processor time that this process has used so far.
+    /// The processor time that this process has used so far, without that of the JVM's compilers:
+    /// it would make the balancer split the regions of a datanode that has just joined.
     DatanodeRequest.CpuUsage cpuUsage();
 
     /// Answers `/health`, `/ready` and `/metrics` from then on.
@@ -63,6 +64,7 @@ public interface HostPlatform {
 
     /// The one that this process runs on.
     static HostPlatform system(Clock clock) {
+        var compilers = new CompilerTime();
         return new HostPlatform() {
             @Override
             public PlatformThreads threads() {
@@ -81,12 +83,15 @@ public interface HostPlatform {
             }
 
             @Override
-            public DatanodeRequest.CpuUsage cpuUsage() {
+            public synchronized DatanodeRequest.CpuUsage cpuUsage() {
                 var process = ProcessHandle.current();
                 return new DatanodeRequest.CpuUsage(
                         process.pid(),
                         Runtime.getRuntime().availableProcessors(),
-                        process.info().totalCpuDuration().orElse(Duration.ZERO));
+                        process.info()
+                                .totalCpuDuration()
+                                .map(total -> total.minus(compilers.total()))
+                                .orElse(Duration.ZERO));
             }
 
             @Override

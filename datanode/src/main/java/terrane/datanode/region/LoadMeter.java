@@ -75,13 +75,15 @@ final class LoadMeter implements AutoCloseable {
         var cachedBytes = cache.sizeByFolder();
         var regions =
                 regionMap.leading().stream().map(replica -> measure(replica, cachedBytes)).toList();
+        // The difference of two counters of ticks can fall by one.
+        var busy = usage.busy().minus(measuredUsage.busy());
         var measurement =
                 new Measurement(
                         Duration.ofNanos(nanos - measuredNanos),
                         new CpuUsage(
                                 usage.processId(),
                                 usage.processors(),
-                                usage.busy().minus(measuredUsage.busy())),
+                                busy.isNegative() ? Duration.ZERO : busy),
                         Math.max(0, memtableBytesMax - regionMap.memoryBytes()),
                         List.copyOf(regions));
         measuredNanos = nanos;
