@@ -75,8 +75,16 @@ public record FormatLevel(int number) implements Comparable<FormatLevel> {
     /// lookups.
     public static final FormatLevel SKETCHES = new FormatLevel(19);
 
+    /// Lets the metasrv leader name the WAL partition of each child of a repartition, and a
+    /// frontend ask for equal ranges of a hash.
+    public static final FormatLevel GROWTH = new FormatLevel(20);
+
+    /// Lets pieces divide time into the periods of a joined relation, and read calendars. It came
+    /// with [#GROWTH].
+    public static final FormatLevel PERIODS = GROWTH;
+
     /// The highest level that this program knows.
-    public static final FormatLevel CURRENT = SKETCHES;
+    public static final FormatLevel CURRENT = GROWTH;
 
     /// What this program tells others as its version. The level is a part of the text, because
     /// every release takes any text there.

@@ -41,6 +41,9 @@ import java.util.TreeSet;
 ///
 /// Not thread-safe. The returned collections are views.
 public final class Catalog {
+    /// Of one table on one datanode. More would limit the table once they have moved apart.
+    public static final int REGIONS_PER_WAL_MAX = 16;
+
     /// Dropped tables to remember. A frontend that is further behind gets the whole catalog.
     static final int DROPPED_MAX = 10_000;
 

@@ -245,17 +245,32 @@ public sealed interface Change {
     /// regions.
     ///
     /// @param openings for Opening: the procedure that gives each child its first leader
+    /// @param wals for Opening, from format level 20 on: the WAL partition of each child. Without
+    ///   them, the plan or the catalog chooses
     /// @param ending for RolledBack: why
     record SaveRepartition(
             ProcedureId procedure,
             RepartitionState state,
             List<ProcedureId> openings,
+            List<WalPartition> wals,
             String ending,
             RepartitionMetrics measured,
             Instant at)
             implements Change {
         public SaveRepartition {
             openings = List.copyOf(openings);
+            wals = List.copyOf(wals);
+        }
+
+        /// For a state other than Opening.
+        public static SaveRepartition of(
+                ProcedureId procedure,
+                RepartitionState state,
+                String ending,
+                RepartitionMetrics measured,
+                Instant at) {
+            return new SaveRepartition(
+                    procedure, state, List.of(), List.of(), ending, measured, at);
         }
     }
 

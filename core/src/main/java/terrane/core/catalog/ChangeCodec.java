@@ -16,6 +16,7 @@ import terrane.core.table.TableName;
 import terrane.core.table.TableSchema;
 
 import java.time.Instant;
+import java.util.List;
 
 /// Encodes a change for the metasrv's Raft log. Tags are never changed or reused. Neither is form
 /// 2, with which an entry with several changes begins ([EntryCodec]).
@@ -51,7 +52,7 @@ public final class ChangeCodec {
             case Change.RaiseFormatLevel c -> out.u8(47).varint(c.level().number());
             case Change.ReplaceWal c -> replaceWal(out.u8(48), c);
             case Change.SubmitRepartition c -> RepartitionCodec.plan(out.u8(49), c.plan());
-            case Change.SaveRepartition c -> saveRepartition(out.u8(50), c);
+            case Change.SaveRepartition c -> saveRepartition(out, c);
             case Change.ForgetRetired c -> CoreTypeCodec.region(out.u8(51), c.region());
             case Change.CreateTable c -> create(out.u8(8), c);
             case Change.SubmitMigration c -> submit(out.u8(9), c);
@@ -164,8 +165,9 @@ public final class ChangeCodec {
             case 47 -> new Change.RaiseFormatLevel(new FormatLevel(in.varint32()));
             case 48 -> replaceWal(in);
             case 49 -> new Change.SubmitRepartition(RepartitionCodec.plan(in));
-            case 50 -> saveRepartition(in);
+            case 50 -> saveRepartition(in, false);
             case 51 -> new Change.ForgetRetired(CoreTypeCodec.region(in));
+            case 52 -> saveRepartition(in, true);
             default -> throw in.corrupt("unknown change " + tag);
         };
     }
@@ -318,18 +320,23 @@ public final class ChangeCodec {
     }
 
     private static void saveRepartition(ByteWriter out, Change.SaveRepartition change) {
-        CoreTypeCodec.procedure(out, change.procedure());
+        boolean hasWals = !change.wals().isEmpty();
+        CoreTypeCodec.procedure(out.u8(hasWals ? 52 : 50), change.procedure());
         RepartitionCodec.state(out, change.state());
-        out.list(change.openings(), CoreTypeCodec::procedure).string(change.ending());
-        RepartitionCodec.metrics(out, change.measured());
+        out.list(change.openings(), CoreTypeCodec::procedure);
+        if (hasWals) {
+            out.list(change.wals(), CoreTypeCodec::partition);
+        }
+        RepartitionCodec.metrics(out.string(change.ending()), change.measured());
         CoreTypeCodec.instant(out, change.at());
     }
 
-    private static Change saveRepartition(ByteReader in) {
+    private static Change saveRepartition(ByteReader in, boolean hasWals) {
         return new Change.SaveRepartition(
                 CoreTypeCodec.procedure(in),
                 RepartitionCodec.state(in),
                 in.list(CoreTypeCodec::procedure),
+                hasWals ? in.list(CoreTypeCodec::partition) : List.of(),
                 in.string(),
                 RepartitionCodec.metrics(in),
                 CoreTypeCodec.instant(in));

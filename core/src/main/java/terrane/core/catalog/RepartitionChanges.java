@@ -4,7 +4,6 @@ import terrane.core.ErrorCode;
 import terrane.core.FormatLevel;
 import terrane.core.Node;
 import terrane.core.PeerId;
-import terrane.core.ProcedureId;
 import terrane.core.RegionId;
 import terrane.core.TableId;
 import terrane.core.TerraneException;
@@ -101,7 +100,7 @@ final class RepartitionChanges {
         }
         var obstacle =
                 switch (change.state()) {
-                    case OPENING -> openingObstacle(catalog, known, change.openings());
+                    case OPENING -> openingObstacle(catalog, known, change);
                     case SWITCHING -> switchingObstacle(catalog, known.ancestry());
                     case GATHERING, SETTLING, SPREADING, COMPLETED, ROLLED_BACK ->
                             Optional.<ChangeResult>empty();
@@ -140,7 +139,8 @@ final class RepartitionChanges {
     }
 
     private static Optional<ChangeResult> openingObstacle(
-            Catalog catalog, Repartitioning known, List<ProcedureId> openings) {
+            Catalog catalog, Repartitioning known, Change.SaveRepartition change) {
+        var openings = change.openings();
         var ancestry = known.ancestry();
         var table = catalog.table(ancestry.table()).orElseThrow().table();
         if (TableChanges.altering(catalog, table.id()).isPresent()
@@ -154,6 +154,14 @@ final class RepartitionChanges {
             return Optional.of(
                     new ChangeResult.Refused(
                             ErrorCode.INTERNAL, "not one new procedure for each child"));
+        }
+        if (!change.wals().isEmpty() && change.wals().size() != openings.size()) {
+            return Optional.of(
+                    new ChangeResult.Refused(
+                            ErrorCode.INTERNAL, "not one WAL partition for each child"));
+        }
+        if (!catalog.walPartitions.containsAll(change.wals())) {
+            return Optional.of(new ChangeResult.Stale("the topics of the WAL have changed"));
         }
         if (known.plan().wal().filter(wal -> !catalog.walPartitions.contains(wal)).isPresent()) {
             return Optional.of(
@@ -198,7 +206,10 @@ final class RepartitionChanges {
         var ancestry = plan.ancestry();
         var leader = commonLeader(catalog, ancestry.parentIds()).orElseThrow();
         for (int i = 0; i < ancestry.children().size(); i++) {
-            var wal = plan.wal().orElseGet(() -> leastUsed(catalog, ancestry));
+            var wal =
+                    change.wals().isEmpty()
+                            ? plan.wal().orElseGet(() -> leastUsed(catalog, ancestry))
+                            : change.wals().get(i);
             TableChanges.place(
                     catalog,
                     ancestry.children().get(i),
@@ -218,7 +229,8 @@ final class RepartitionChanges {
         catalog.regions.putAll(sorted);
     }
 
-    /// The partition with the fewest regions of this table, and then of all.
+    /// The partition with the fewest regions of this table, and then of all. Raft logs of format
+    /// levels below 20 rely on exactly this choice.
     private static WalPartition leastUsed(Catalog catalog, Ancestry ancestry) {
         var weights = new HashMap<WalPartition, Long>();
         long ownWeight = catalog.regions.size();
@@ -273,10 +285,9 @@ final class RepartitionChanges {
                         enter(
                                 catalog,
                                 known,
-                                new Change.SaveRepartition(
+                                Change.SaveRepartition.of(
                                         known.id(),
                                         RepartitionState.ROLLED_BACK,
-                                        List.of(),
                                         reason,
                                         RepartitionMetrics.NOTHING,
                                         at)));

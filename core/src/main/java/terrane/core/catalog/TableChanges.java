@@ -24,9 +24,6 @@ import java.util.Optional;
 final class TableChanges {
     private static final Epoch FIRST = Epoch.NONE.next();
 
-    /// Of one new table on one datanode. More would limit the table once they have moved apart.
-    private static final int REGIONS_PER_WAL_MAX = 16;
-
     private TableChanges() {}
 
     static ChangeResult create(Catalog catalog, Change.CreateTable change) {
@@ -147,7 +144,7 @@ final class TableChanges {
     private static WalPartition chooseWal(Catalog catalog, List<WalPartition> ofNode) {
         boolean isShared =
                 catalog.formatLevel.isAtLeast(FormatLevel.BATCHES)
-                        && ofNode.size() % REGIONS_PER_WAL_MAX != 0;
+                        && ofNode.size() % Catalog.REGIONS_PER_WAL_MAX != 0;
         ofNode.add(isShared ? ofNode.getLast() : nextWal(catalog));
         return ofNode.getLast();
     }

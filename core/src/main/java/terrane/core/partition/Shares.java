@@ -3,6 +3,7 @@ package terrane.core.partition;
 import terrane.core.partition.PartitionExpr.HashRange;
 import terrane.core.table.TableSchema;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -10,26 +11,26 @@ import java.util.stream.Stream;
 public final class Shares {
     private Shares() {}
 
-    /// Whether each series of `share` is in one of `others`. It says no if they are of different
-    /// kinds, unless one of the others has all series.
+    /// Whether each series of `share` is in one of `others`. Those of another hash or kind count
+    /// only if together they have all series.
     public static boolean cover(
             List<PartitionExpr> others, PartitionExpr share, TableSchema schema) {
-        if (others.stream().anyMatch(each -> each instanceof HashRange range && range.isAll())) {
+        var comparisons = new ArrayList<PartitionExpr>();
+        for (var other : others) {
+            if (!(other instanceof HashRange range)) {
+                comparisons.add(other);
+            } else if (range.first() == 0 && rangesCover(others, HashRange.of(range.hash()))) {
+                return true;
+            }
+        }
+        if (share instanceof HashRange range && rangesCover(others, range)) {
             return true;
         }
-        if (share instanceof HashRange range
-                && others.stream().anyMatch(HashRange.class::isInstance)) {
-            return rangesCover(others, range);
-        }
-        if (share instanceof HashRange range && !range.isAll()) {
+        if (comparisons.isEmpty()) {
             return false;
         }
-        var all =
-                Stream.concat(
-                                Stream.of(share),
-                                others.stream().filter(each -> !(each instanceof HashRange)))
-                        .toList();
-        var grid = new PartitionGrid(new PartitionRule(columns(all), all), schema);
+        comparisons.addFirst(share instanceof HashRange ? HashRange.ALL : share);
+        var grid = new PartitionGrid(new PartitionRule(columns(comparisons), comparisons), schema);
         return !grid.tooLarge() && grid.isFirstCovered();
     }
 

@@ -4,6 +4,8 @@ import terrane.core.bytes.ByteReader;
 import terrane.core.bytes.ByteWriter;
 import terrane.core.bytes.CoreTypeCodec;
 import terrane.core.migration.MigrationPlan;
+import terrane.core.partition.PartitionChecker;
+import terrane.core.partition.PartitionExpr.HashRange;
 import terrane.core.table.TableCodec;
 
 import java.util.Arrays;
@@ -60,6 +62,10 @@ public final class RepartitionCodec {
                 CoreTypeCodec.table(out.u8(4), table);
                 out.list(from, TableCodec::expr).list(into, TableCodec::expr);
             }
+            case RepartitionOrder.ByHash(var table, var hash, int regionCount) -> {
+                CoreTypeCodec.table(out.u8(5), table);
+                TableCodec.expr(out.varint(regionCount), HashRange.of(hash));
+            }
         }
     }
 
@@ -77,8 +83,21 @@ public final class RepartitionCodec {
                             CoreTypeCodec.table(in),
                             in.list(TableCodec::expr),
                             in.list(TableCodec::expr));
+            case 5 -> byHash(in);
             default -> throw in.corrupt("unknown order of a repartition " + tag);
         };
+    }
+
+    private static RepartitionOrder byHash(ByteReader in) {
+        var table = CoreTypeCodec.table(in);
+        long count = in.varint();
+        if (count < 1
+                || count > PartitionChecker.REGIONS_MAX
+                || !(TableCodec.expr(in) instanceof HashRange range)
+                || !range.isAll()) {
+            throw in.corrupt("partitions by hash without a whole hash, or with a wrong count");
+        }
+        return new RepartitionOrder.ByHash(table, range.hash(), (int) count);
     }
 
     public static void limits(ByteWriter out, MigrationPlan.Limits limits) {

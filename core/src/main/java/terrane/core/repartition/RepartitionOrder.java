@@ -3,6 +3,7 @@ package terrane.core.repartition;
 import terrane.core.RegionId;
 import terrane.core.TableId;
 import terrane.core.partition.PartitionExpr;
+import terrane.core.partition.PartitionHash;
 
 import java.util.List;
 import java.util.Optional;
@@ -35,6 +36,9 @@ public sealed interface RepartitionOrder {
             return region.table();
         }
     }
+
+    /// See [RuleEdit#byHash]. From format level 20 on.
+    record ByHash(TableId table, PartitionHash hash, int regionCount) implements RepartitionOrder {}
 
     /// See [RuleEdit#ofConditions].
     record Replace(TableId table, List<PartitionExpr> from, List<PartitionExpr> into)

@@ -138,6 +138,45 @@ public record RuleEdit(
                 List.of(new HashRange(first.hash(), first.first(), last.last())));
     }
 
+    /// Replaces all regions by equal ranges of a hash. Several regions keep the hash that they
+    /// have.
+    ///
+    /// @param given for a physical table, that of all tags stands for [MetricTables#HASH]
+    public static RuleEdit byHash(Table table, PartitionHash given, int regionCount) {
+        var name = table.name().table();
+        if (table.isPhysical()
+                && !given.equals(PartitionHash.OF_ALL_TAGS)
+                && !given.equals(new PartitionHash(MetricTables.HASH.leadId(), false))) {
+            throw rejected(
+                    "the metric leads the hash of '%s'; write PARTITION BY HASH PARTITIONS %d",
+                    name, regionCount);
+        }
+        var hash = table.isPhysical() ? MetricTables.HASH : given;
+        var rule = table.partitions();
+        if (table.isPhysical()) {
+            rule = MetricTables.hashed(rule).orElse(rule);
+        }
+        var shares = PartitionRule.hashed(hash, regionCount).regions();
+        if (shares.equals(rule.regions())) {
+            throw rejected("table '%s' has these partitions already", name);
+        }
+        boolean hasHash = rule.hash().equals(Optional.of(hash));
+        if (rule.regionCount() > 1 && (!hasHash || hash.isOfBatches())) {
+            throw rejected(
+                    hasHash
+                            ? "table '%s' has several partitions by batch; use ADMIN"
+                                    + " split_region(region_id)"
+                            : "table '%s' has several regions by another rule; merge them into one"
+                                    + " first",
+                    name);
+        }
+        // Pieces of one batch that an earlier rule has cut must not meet in one region.
+        if (hash.isOfBatches() && !hasHash && !rule.regions().isEmpty()) {
+            throw rejected("table '%s' is partitioned by its series, and stays so", name);
+        }
+        return new RuleEdit(rule, rule.numbers(), List.of(), shares);
+    }
+
     /// Replaces a region by one with the same share.
     public static RuleEdit renew(Table table, RegionId region) {
         var rule = table.partitions();

@@ -9,12 +9,17 @@ import terrane.core.FormatLevel;
 import terrane.core.ProcedureId;
 import terrane.core.TableId;
 import terrane.core.TerraneException;
+import terrane.core.WalPartition;
+import terrane.core.bytes.ByteReader;
 import terrane.core.bytes.ByteWriter;
 import terrane.core.bytes.Golden;
 import terrane.core.migration.MigrationPlan;
 import terrane.core.migration.MigrationState;
 import terrane.core.partition.PartitionExpr;
+import terrane.core.partition.PartitionHash;
+import terrane.core.repartition.RepartitionCodec;
 import terrane.core.repartition.RepartitionMetrics;
+import terrane.core.repartition.RepartitionOrder;
 import terrane.core.repartition.RepartitionPlan;
 import terrane.core.repartition.RepartitionState;
 import terrane.core.repartition.RuleEdit;
@@ -59,12 +64,17 @@ class RepartitionChangesTest {
     }
 
     private static Change save(RepartitionState state) {
+        return save(state, List.of());
+    }
+
+    private static Change save(RepartitionState state, List<WalPartition> wals) {
         return new Change.SaveRepartition(
                 SPLIT,
                 state,
                 state == RepartitionState.OPENING
                         ? List.of(CatalogTown.procedure(11), CatalogTown.procedure(12))
                         : List.of(),
+                wals,
                 "",
                 RepartitionMetrics.NOTHING,
                 CatalogTown.NOW);
@@ -129,6 +139,35 @@ class RepartitionChangesTest {
                         rule.replace(List.of(2, 3), rule.columns(), List.of(rule.share(0)), 4, true)
                                 .loose())
                 .isEmpty();
+    }
+
+    @Test
+    void childrenGetTheNamedPartitionsIfTheseAreInUse() {
+        town.catalog.formatLevel = FormatLevel.GROWTH;
+        town.done(submit());
+        var used = new WalPartition("wal-1", 0);
+        var gone = new WalPartition("wal-7", 0);
+        assertThat(town.apply(save(RepartitionState.OPENING, List.of(used))))
+                .isInstanceOf(ChangeResult.Refused.class);
+        assertThat(town.apply(save(RepartitionState.OPENING, List.of(used, gone))))
+                .isInstanceOf(ChangeResult.Stale.class);
+
+        var opening = save(RepartitionState.OPENING, List.of(used, used));
+        Golden.check("repartition-changes-20", ChangeCodec.encode(opening));
+        town.done(ChangeCodec.decode(Golden.read("repartition-changes-20")));
+        assertThat(town.catalog.regions())
+                .filteredOn(region -> region.id().number() >= 2)
+                .extracting(RegionRecord::wal)
+                .containsExactly(used, used);
+    }
+
+    @Test
+    void anOrderForEqualRangesStaysReadable() {
+        var order = new RepartitionOrder.ByHash(TABLE, new PartitionHash(3, false), 300);
+        var out = new ByteWriter();
+        RepartitionCodec.order(out, order);
+        Golden.check("repartition-order-20", out.toBytes());
+        assertThat(RepartitionCodec.order(new ByteReader(out.toBytes()))).isEqualTo(order);
     }
 
     @Test

@@ -29,22 +29,30 @@ final class RewriteBudget {
     }
 
     /// A merge or a snapshot waits for the region's files.
-    synchronized void hurry(RegionId region) {
-        hurried.put(region, clock.nanosAfter(HURRY_TIMEOUT));
+    void hurry(RegionId region) {
+        long until = clock.nanosAfter(HURRY_TIMEOUT);
+        synchronized (this) {
+            hurried.put(region, until);
+        }
     }
 
     /// @return whether a file of this size may be rewritten now
-    synchronized boolean trySpend(RegionId region, long sizeBytes) {
-        hurried.values().removeIf(clock::passed);
+    boolean trySpend(RegionId region, long sizeBytes) {
+        // The simulation may suspend a thread that reads the clock, so none holds the monitor then.
+        return trySpend(region, sizeBytes, clock.nanos());
+    }
+
+    private synchronized boolean trySpend(RegionId region, long sizeBytes, long now) {
+        hurried.values().removeIf(until -> until - now <= 0);
         if (hurried.containsKey(region)) {
             return true;
         }
         // What was not used in the last second counts, because the compactions look once a second.
-        long from = Math.max(spentUntilNanos - clock.nanos(), -Duration.ofSeconds(1).toNanos());
+        long from = Math.max(spentUntilNanos - now, -Duration.ofSeconds(1).toNanos());
         if (from > 0) {
             return false;
         }
-        spentUntilNanos = clock.nanos() + from + (long) (1e9 * sizeBytes / BYTES_PER_SECOND);
+        spentUntilNanos = now + from + (long) (1e9 * sizeBytes / BYTES_PER_SECOND);
         return true;
     }
 }

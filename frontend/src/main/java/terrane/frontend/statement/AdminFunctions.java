@@ -13,6 +13,7 @@ import terrane.core.TerraneException;
 import terrane.core.bytes.ByteReader;
 import terrane.core.migration.MigrationPlan;
 import terrane.core.repartition.RepartitionOrder;
+import terrane.core.repartition.RepartitionState;
 import terrane.core.table.MetricTables;
 import terrane.core.table.Table;
 import terrane.core.table.TableCodec;
@@ -53,10 +54,16 @@ final class AdminFunctions {
 
     private final MetasrvClient metasrv;
     private final TableLookup tables;
+    private final RepartitionExecutor repartitions;
     private final Randomness randomness;
     private final ObjectMapper json = new ObjectMapper();
 
-    AdminFunctions(MetasrvClient metasrv, TableLookup tables, Randomness randomness) {
+    AdminFunctions(
+            MetasrvClient metasrv,
+            TableLookup tables,
+            RepartitionExecutor repartitions,
+            Randomness randomness) {
+        this.repartitions = repartitions;
         this.tables = tables;
         this.metasrv = metasrv;
         this.randomness = randomness;
@@ -177,11 +184,7 @@ final class AdminFunctions {
 
     private StatementResult repartition(Admin statement, RepartitionOrder order)
             throws InterruptedException {
-        return one(
-                statement,
-                "String",
-                RepartitionExecutor.submit(metasrv, order, MigrationPlan.Limits.DEFAULT, randomness)
-                        .toString());
+        return one(statement, "String", repartitions.run(order, statement.options()).toString());
     }
 
     /// Waits until the metasrv has done what it was asked for.
@@ -290,8 +293,15 @@ final class AdminFunctions {
                     ErrorCode.PROCEDURE_NOT_FOUND, "procedure '%s' does not exist", procedure);
         }
         var state = new LinkedHashMap<String, Object>();
-        state.put("status", found.getFirst().status());
-        found.getFirst().error().ifPresent(error -> state.put("error", error));
+        var report = found.getFirst();
+        state.put("status", report.status());
+        report.error().ifPresent(error -> state.put("error", error));
+        boolean isDryRun =
+                report.status().equals("Done")
+                        && report.stage().equals(RepartitionState.ROLLED_BACK.label());
+        report.predictedGap()
+                .filter(_ -> isDryRun)
+                .ifPresent(gap -> state.put("predicted_gap_ms", gap.toNanos() / 1e6));
         return json.writeValueAsString(state);
     }
 

@@ -5,7 +5,6 @@ import terrane.core.FormatLevel;
 import terrane.core.ProcedureId;
 import terrane.core.Randomness;
 import terrane.core.TerraneException;
-import terrane.core.migration.MigrationPlan;
 import terrane.core.repartition.RepartitionOrder;
 import terrane.core.time.Clock;
 import terrane.frontend.catalog.CatalogCache;
@@ -59,14 +58,27 @@ final class RepartitionExecutor {
                     table.name().table(),
                     table.storage().orElseThrow().physical().name().table());
         }
-        var id = submit(metasrv, statement.order().apply(table), statement.limits(), randomness);
-        if (!statement.waits()) {
-            return new StatementResult.Records(
-                    new QueryResult(
-                            List.of(new ResultColumn("procedure_id", "String")),
-                            List.of(List.of(id.toString()))));
+        var id = run(statement.order().apply(table), statement.options());
+        return statement.options().waits()
+                ? new StatementResult.AffectedRows(0)
+                : new StatementResult.Records(
+                        new QueryResult(
+                                List.of(new ResultColumn("procedure_id", "String")),
+                                List.of(List.of(id.toString()))));
+    }
+
+    ProcedureId run(RepartitionOrder order, Statement.RepartitionOptions options)
+            throws InterruptedException {
+        metasrv.level().require(FormatLevel.REPARTITION, "splitting and merging regions");
+        if (order instanceof RepartitionOrder.ByHash) {
+            metasrv.level().require(FormatLevel.GROWTH, "ALTER TABLE … PARTITION BY");
         }
-        var report = awaitEnd(id, statement.limits().replayTimeout().plus(SETTLING_TIMEOUT));
+        var id = ProcedureId.random(randomness);
+        metasrv.call(new FrontendRequest.Repartition(id, order, options.limits()), CALL_TIMEOUT);
+        if (!options.waits()) {
+            return id;
+        }
+        var report = awaitEnd(id, options.limits().replayTimeout().plus(SETTLING_TIMEOUT));
         if (report.error().isPresent()) {
             throw TerraneException.rejected(
                     ErrorCode.INVALID_ARGUMENT,
@@ -76,19 +88,6 @@ final class RepartitionExecutor {
                     id);
         }
         cache.refresh(CALL_TIMEOUT);
-        return new StatementResult.AffectedRows(0);
-    }
-
-    /// Returns without waiting for the procedure.
-    static ProcedureId submit(
-            MetasrvClient metasrv,
-            RepartitionOrder order,
-            MigrationPlan.Limits limits,
-            Randomness randomness)
-            throws InterruptedException {
-        metasrv.level().require(FormatLevel.REPARTITION, "splitting and merging regions");
-        var id = ProcedureId.random(randomness);
-        metasrv.call(new FrontendRequest.Repartition(id, order, limits), CALL_TIMEOUT);
         return id;
     }
 

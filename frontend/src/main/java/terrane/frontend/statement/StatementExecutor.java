@@ -79,9 +79,9 @@ public final class StatementExecutor {
         this.exports = new CopyToExecutor(files, ddl, queries, clock);
         this.databaseCopies = new CopyDatabaseExecutor(cache, ddl, exports);
         this.loads = new LoadExecutor(cache, ddl, writes, clock);
-        this.admin = new AdminFunctions(catalog.metasrv(), cache, randomness);
         this.repartitions =
                 new RepartitionExecutor(catalog.metasrv(), cache, catalog.ddl(), randomness, clock);
+        this.admin = new AdminFunctions(catalog.metasrv(), cache, repartitions, randomness);
         this.users = new UserExecutor(catalog.metasrv(), cache, randomness, clock);
         this.backups = new BackupFunctions(catalog, users);
         this.prepared = new PrepareExecutor(cache, queries);

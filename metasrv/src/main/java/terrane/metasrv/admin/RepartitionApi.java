@@ -14,6 +14,7 @@ import terrane.metasrv.raft.CatalogStore;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -80,13 +81,19 @@ final class RepartitionApi {
                         catalog.regions().stream()
                                 .collect(
                                         Collectors.groupingBy(
-                                                RegionRecord::wal, Collectors.counting())));
+                                                RegionRecord::wal,
+                                                Collectors.mapping(
+                                                        RegionRecord::id, Collectors.toList()))));
         var node = AdminJson.object();
         var topics = node.putArray("topics");
         for (var wal : store.read(Catalog::walPartitions)) {
-            topics.addObject()
-                    .put("topic", wal.topic())
-                    .put("regions", regions.getOrDefault(wal, 0L));
+            var own = regions.getOrDefault(wal, List.of());
+            var ids =
+                    topics.addObject()
+                            .put("topic", wal.topic())
+                            .put("regions", own.size())
+                            .putArray("region_ids");
+            own.forEach(region -> ids.add(AdminJson.unsigned(region.value())));
         }
         return AdminResponse.json(AdminJson.write(node));
     }

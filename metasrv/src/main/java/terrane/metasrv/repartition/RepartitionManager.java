@@ -133,6 +133,8 @@ public final class RepartitionManager {
                             RuleEdit.renew(table, change.region());
                     case RepartitionOrder.Replace(var _, var from, var into) ->
                             RuleEdit.ofConditions(table, from, into);
+                    case RepartitionOrder.ByHash(var _, var hash, int regionCount) ->
+                            RuleEdit.byHash(table, hash, regionCount);
                 };
         var wal =
                 order instanceof RepartitionOrder.ChangeWal change
@@ -231,10 +233,9 @@ public final class RepartitionManager {
             return false;
         }
         var change =
-                new Change.SaveRepartition(
+                Change.SaveRepartition.of(
                         id,
                         RepartitionState.ROLLED_BACK,
-                        List.of(),
                         Repartitioning.CANCELLED,
                         RepartitionMetrics.NOTHING,
                         clock.now());

@@ -112,18 +112,15 @@ public final class RepartitionProcedure {
     private void save(
             Repartitioning repartition, RepartitionState next, RepartitionMetrics measured)
             throws InterruptedException {
-        store.commit(
-                new Change.SaveRepartition(
-                        repartition.id(), next, List.of(), "", measured, clock.now()));
+        store.commit(Change.SaveRepartition.of(repartition.id(), next, "", measured, clock.now()));
     }
 
     private void rollBack(Repartitioning repartition, String reason, RepartitionMetrics measured)
             throws InterruptedException {
         store.commit(
-                new Change.SaveRepartition(
+                Change.SaveRepartition.of(
                         repartition.id(),
                         RepartitionState.ROLLED_BACK,
-                        List.of(),
                         reason,
                         measured,
                         clock.now()));
@@ -177,6 +174,7 @@ public final class RepartitionProcedure {
                         repartition.id(),
                         RepartitionState.OPENING,
                         openings,
+                        spreader.chooseWals(plan),
                         "",
                         measured,
                         clock.now()))) {

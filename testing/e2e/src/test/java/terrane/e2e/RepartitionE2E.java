@@ -18,6 +18,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -143,6 +144,44 @@ class RepartitionE2E {
                 merge("keyed", 0);
             }
         }
+    }
+
+    @Test
+    void aKeyHoldsAcrossChangesOfTheHash() throws Exception {
+        cluster.sql("CREATE TABLE rehashed" + COLUMNS + " WITH (append_mode = true)");
+        var insert =
+                IntStream.range(0, 100)
+                        .mapToObj("('h%d', 1, 1)"::formatted)
+                        .collect(Collectors.joining(", ", "INSERT INTO rehashed VALUES ", ""));
+        var rules =
+                List.of(
+                        "BATCH PARTITIONS 1",
+                        "HASH (host) PARTITIONS 3",
+                        "HASH (host) PARTITIONS 2",
+                        "HASH (host) PARTITIONS 1",
+                        "HASH PARTITIONS 3");
+        for (int step = 0; step < rules.size(); step++) {
+            cluster.sql("ALTER TABLE rehashed PARTITION BY " + rules.get(step));
+            for (int key = 0; key <= step; key++) {
+                var headers = Map.of("Idempotency-Key", "rehashed-" + key);
+                assertThat(cluster.calls().sql(cluster.frontendHttp(), insert, headers).body())
+                        .contains("\"affectedrows\":100");
+            }
+            assertTotals("rehashed", 100 * (step + 1), 100 * (step + 1));
+        }
+    }
+
+    @Test
+    void aRepeatedTruncateKeepsLaterRowsUnderAnotherHash() throws Exception {
+        cluster.sql("CREATE TABLE emptied" + COLUMNS + " PARTITION BY HASH (host) PARTITIONS 2");
+        var key = Map.of("Idempotency-Key", "emptied");
+        var calls = cluster.calls();
+        assertThat(calls.sql(cluster.frontendHttp(), "TRUNCATE emptied", key).isSuccess()).isTrue();
+        cluster.sql("INSERT INTO emptied SELECT 'h' || i, epoch_ms(1), 1 FROM range(100) AS r(i)");
+        cluster.sql("ALTER TABLE emptied PARTITION BY HASH (host) PARTITIONS 1");
+        cluster.sql("ALTER TABLE emptied PARTITION BY HASH PARTITIONS 2");
+        assertThat(calls.sql(cluster.frontendHttp(), "TRUNCATE emptied", key).isSuccess()).isTrue();
+        assertTotals("emptied", 100, 100);
     }
 
     /// Its rows get their time on arrival, so only the key tells a repetition.
@@ -343,6 +382,35 @@ class RepartitionE2E {
         cluster.sql(
                 "ALTER TABLE spread.own SET max_regions = 4, merge_after = '7d'; ALTER TABLE"
                         + " spread.own UNSET max_regions; DROP DATABASE spread");
+    }
+
+    @Test
+    void aTableThatGrowsHasOneTopicOnEachDatanode() throws Exception {
+        cluster.sql("CREATE TABLE grown" + COLUMNS);
+        write("grown", 1, 1);
+        cluster.sql("ALTER TABLE grown PARTITION BY HASH (host) PARTITIONS 5");
+        for (int place = 0; place < 4; place++) {
+            split("grown", 2 * place);
+        }
+        write("grown", 2, 1);
+        assertTotals("grown", 200, 200);
+
+        var metasrv = cluster.metasrvHttp().get(cluster.metasrvLeader());
+        var topics = cluster.calls().get("http://" + metasrv + "/admin/wal/topics");
+        var topicOfRegion = new HashMap<String, String>();
+        for (var topic : JsonMapper.shared().readTree(topics.body()).path("topics")) {
+            topic.path("region_ids")
+                    .forEach(
+                            id -> topicOfRegion.put(id.asString(), topic.path("topic").asString()));
+        }
+        var regions = admin.route("grown");
+        assertThat(regions.stream().map(each -> topicOfRegion.get(each.region())).distinct())
+                .hasSize(TestCluster.DATANODES);
+        assertThat(
+                        regions.stream()
+                                .map(each -> each.leader() + topicOfRegion.get(each.region()))
+                                .distinct())
+                .hasSize(TestCluster.DATANODES);
     }
 
     @Test

@@ -14,6 +14,8 @@ import terrane.core.Randomness;
 import terrane.core.TerraneException;
 import terrane.core.time.Clock;
 
+import tools.jackson.databind.JsonNode;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -38,10 +40,12 @@ final class PartitionsBench implements AutoCloseable {
                     "cpu-max-all-1",
                     "high-cpu-1");
 
+    /// @param bySplits whether the partitioned table begins with two regions
     /// @param rows in each request
     /// @param passes how often each table is written and measured
     /// @param runs how often each query is measured
-    record Plan(int regions, int hosts, int hours, int rows, int passes, int runs) {
+    record Plan(
+            int regions, boolean bySplits, int hosts, int hours, int rows, int passes, int runs) {
         /// How many rows each host has, at least.
         int ticks() {
             return (int) (Duration.ofHours(hours).toMillis() / TsbsCpuStream.INTERVAL_MILLIS);
@@ -106,8 +110,10 @@ final class PartitionsBench implements AutoCloseable {
         for (int pass = 0; pass <= plan.passes(); pass++) {
             progress.accept(
                     pass == 0 ? "warming up" : "pass %d of %d".formatted(pass, plan.passes()));
-            var one = ingest(ONE, "");
-            var many = ingest(MANY, " PARTITION BY HASH (hostname) PARTITIONS " + plan.regions());
+            create(ONE, "");
+            var one = ingest(ONE);
+            createPartitioned();
+            var many = ingest(MANY);
             if (pass > 0) {
                 one.forEach((role, time) ->
                         micros.merge(
@@ -123,15 +129,38 @@ final class PartitionsBench implements AutoCloseable {
         return micros;
     }
 
-    /// Returns the processor time of each role. It includes the flush and the compaction, which
-    /// would otherwise run during the turn of the other table.
-    private Map<String, Duration> ingest(String table, String partitions)
-            throws InterruptedException {
+    private void create(String table, String partitions) throws InterruptedException {
         drop(table);
         sql.run(
                 new QueryBench.Rows(table, plan.hosts(), plan.ticks(), 1).createTable()
                         + partitions,
                 "public");
+    }
+
+    private void createPartitioned() throws InterruptedException {
+        int first = plan.bySplits() ? 2 : plan.regions();
+        create(MANY, " PARTITION BY HASH (hostname) PARTITIONS " + first);
+        for (int regions = first; regions < plan.regions(); regions++) {
+            splitOldestRegion();
+        }
+    }
+
+    private void splitOldestRegion() throws InterruptedException {
+        var region =
+                value(
+                        "SELECT min(region_id) FROM information_schema.region_peers"
+                                + " WHERE table_schema = 'public' AND table_name = '%s'"
+                                        .formatted(MANY));
+        sql.run("ADMIN split_region(%s) WITH (wait = true)".formatted(region.asString()), "public");
+    }
+
+    private JsonNode value(String statement) throws InterruptedException {
+        return sql.query(statement).rows().getFirst().getFirst();
+    }
+
+    /// Returns the processor time of each role. It includes the flush and the compaction, which
+    /// would otherwise run during the turn of the other table.
+    private Map<String, Duration> ingest(String table) throws InterruptedException {
         var data =
                 new TsbsCpuStream(table, 0, plan.hosts(), TsbsCpuStream.Order.STEADY, plan.rows());
         var before = cluster.cpuTimes();
@@ -179,7 +208,7 @@ final class PartitionsBench implements AutoCloseable {
     }
 
     private double count(String table) throws InterruptedException {
-        return sql.query("SELECT count(*) FROM " + table).rows().getFirst().getFirst().asDouble();
+        return value("SELECT count(*) FROM " + table).asDouble();
     }
 
     private void drop(String table) throws InterruptedException {

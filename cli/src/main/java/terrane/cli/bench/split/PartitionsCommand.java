@@ -32,6 +32,11 @@ public final class PartitionsCommand implements Callable<Integer> {
     private int regions = 16;
 
     @Option(
+            names = "--by-splits",
+            description = "make the regions by splitting two, as a table that grows does")
+    private boolean bySplits;
+
+    @Option(
             names = "--hosts",
             paramLabel = "N",
             description = "each has a row every ten seconds; default 1000")
@@ -68,6 +73,7 @@ public final class PartitionsCommand implements Callable<Integer> {
         var plan =
                 new PartitionsBench.Plan(
                         OptionRange.check("--regions", regions, 2, 1_024),
+                        bySplits,
                         OptionRange.check("--hosts", hosts, 1, 1_000_000),
                         OptionRange.check("--hours", hours, 1, 720),
                         OptionRange.check("--rows", rows, 1, 100_000),

@@ -111,11 +111,13 @@ final class AlterTableParser {
                             alterations.add(new TableAlteration.SetOption(name, Optional.empty())));
         } else if (cursor.at("RENAME")) {
             throw cursor.rejected(cursor.token(), "RENAME needs an ALTER TABLE of its own");
-        } else if (cursor.at("REPARTITION") || cursor.following().is("PARTITION")) {
+        } else if (cursor.at("REPARTITION")
+                || cursor.at("PARTITION")
+                || cursor.following().is("PARTITION")) {
             throw cursor.unsupported(
                     cursor.token(),
-                    "partitions change by SPLIT PARTITION, MERGE PARTITION or REPARTITION, each in"
-                            + " an ALTER TABLE of its own");
+                    "partitions change by PARTITION BY, PARTITION ON COLUMNS, SPLIT PARTITION,"
+                            + " MERGE PARTITION or REPARTITION, each in an ALTER TABLE of its own");
         } else {
             throw cursor.expected("ADD, DROP, MODIFY, RENAME, SET or UNSET");
         }

@@ -24,12 +24,14 @@ import java.util.function.Supplier;
 ///     ALTER TABLE t MERGE PARTITION (a, b)
 ///     ALTER TABLE t REPARTITION (a, …) INTO (b, …)
 ///     ALTER TABLE t PARTITION ON COLUMNS (c, …) (a, …)
+///     ALTER TABLE t PARTITION BY HASH (c) PARTITIONS n
+///     ALTER TABLE t PARTITION BY BATCH PARTITIONS n
 final class RepartitionParser {
     private final Cursor cursor;
     private Duration timeout = MigrationPlan.Limits.DEFAULT.replayTimeout();
     private Optional<Duration> maxPause = Optional.empty();
     private boolean isDryRun;
-    private boolean waits = true;
+    private boolean waits;
 
     private RepartitionParser(Cursor cursor) {
         this.cursor = cursor;
@@ -37,23 +39,41 @@ final class RepartitionParser {
 
     /// @return empty, and nothing is consumed, if it is another ALTER TABLE
     static Optional<Statement> parse(Cursor cursor, TableName table) {
+        return new RepartitionParser(cursor)
+                .order()
+                .map(order ->
+                        new Statement.Repartition(
+                                table, order, options(cursor, /* waits= */ true)));
+    }
+
+    /// Parses `WITH (…)`, if it follows.
+    ///
+    /// @param waits unless an option says otherwise
+    static Statement.RepartitionOptions options(Cursor cursor, boolean waits) {
         var parser = new RepartitionParser(cursor);
-        return parser.order()
-                .map(order -> {
-                    parser.options();
-                    return new Statement.Repartition(
-                            table,
-                            order,
-                            new MigrationPlan.Limits(
-                                    parser.timeout, parser.maxPause, parser.isDryRun),
-                            parser.waits);
-                });
+        parser.waits = waits;
+        parser.options();
+        return new Statement.RepartitionOptions(
+                new MigrationPlan.Limits(parser.timeout, parser.maxPause, parser.isDryRun),
+                parser.waits);
     }
 
     private Optional<Function<Table, RepartitionOrder>> order() {
-        if (cursor.accept("PARTITION", "ON")) {
+        if (cursor.at("PARTITION") && cursor.following().is("BY")) {
+            cursor.advance();
+            var rule = later(cursor.advance(), skipHash());
+            return Optional.of(table -> {
+                var ranges = PartitionParser.parse(rule.get(), table.schema());
+                return new RepartitionOrder.ByHash(
+                        table.id(), ranges.hash().orElseThrow(), ranges.regionCount());
+            });
+        }
+        if (cursor.at("PARTITION") && cursor.following().is("ON")) {
+            cursor.advance();
+            var first = cursor.advance();
             cursor.expect("COLUMNS");
-            var rule = later("ON COLUMNS " + bracketed() + " " + bracketed());
+            var _ = skipBrackets();
+            var rule = later(first, skipBrackets());
             return Optional.of(table ->
                     replace(
                             table,
@@ -92,18 +112,34 @@ final class RepartitionParser {
     }
 
     private Function<Table, List<PartitionExpr>> conditions() {
-        var list = later(bracketed());
+        var list = later(cursor.token(), skipBrackets());
         return table -> PartitionParser.conditions(list.get(), table.schema());
     }
 
-    private Supplier<Cursor> later(String text) {
+    /// Keeps some tokens until the table is known. They stay in their places, which errors name.
+    private Supplier<Cursor> later(Token first, Token last) {
+        var sql = cursor.sql();
+        var text =
+                sql.substring(0, first.begin()).replaceAll("[^\\n]", " ")
+                        + sql.substring(first.begin(), last.end());
         var saved = cursor.of(text);
         return () -> saved.of(text);
     }
 
-    /// The text from an opening bracket to the one that closes it.
-    private String bracketed() {
-        int from = cursor.token().begin();
+    /// Skips from `HASH` or `BATCH` to the number of partitions, and returns that.
+    private Token skipHash() {
+        if (!cursor.accept("BATCH")) {
+            cursor.expect("HASH");
+            if (cursor.token().isSymbol("(")) {
+                var _ = skipBrackets();
+            }
+        }
+        cursor.expect("PARTITIONS");
+        return cursor.advance();
+    }
+
+    /// Skips from an opening bracket to the one that closes it, and returns that.
+    private Token skipBrackets() {
         cursor.expectSymbol("(");
         for (int depth = 1; ; ) {
             if (cursor.token().kind() == Kind.END) {
@@ -112,7 +148,7 @@ final class RepartitionParser {
             var token = cursor.advance();
             depth += token.isSymbol("(") ? 1 : token.isSymbol(")") ? -1 : 0;
             if (depth == 0) {
-                return cursor.sql().substring(from, token.end());
+                return token;
             }
         }
     }

@@ -130,13 +130,15 @@ public sealed interface Statement {
     /// Splits or merges partitions.
     ///
     /// @param order reads the conditions, whose constants depend on the table's columns
-    /// @param waits whether the statement returns only when the procedure has ended
     record Repartition(
-            TableName table,
-            Function<Table, RepartitionOrder> order,
-            MigrationPlan.Limits limits,
-            boolean waits)
+            TableName table, Function<Table, RepartitionOrder> order, RepartitionOptions options)
             implements Statement {}
+
+    /// @param waits whether the statement returns only when the procedure has ended
+    record RepartitionOptions(MigrationPlan.Limits limits, boolean waits) {
+        public static final RepartitionOptions OF_ADMIN =
+                new RepartitionOptions(MigrationPlan.Limits.DEFAULT, false);
+    }
 
     /// @param columns empty for all columns in the table's order
     /// @param rows each has as many values as `columns`; if that is empty, all have the same number
@@ -226,7 +228,13 @@ public sealed interface Statement {
     record Truncate(TableName table) implements Statement {}
 
     /// @param function in lower case
-    record Admin(String function, List<SqlValue> arguments) implements Statement {}
+    /// @param options only splits and merges take any
+    record Admin(String function, List<SqlValue> arguments, RepartitionOptions options)
+            implements Statement {
+        public Admin(String function, List<SqlValue> arguments) {
+            this(function, arguments, RepartitionOptions.OF_ADMIN);
+        }
+    }
 
     /// @param like an SQL pattern: `%` matches any text, `_` one character
     record ShowTables(String schema, Optional<String> like) implements Statement {}

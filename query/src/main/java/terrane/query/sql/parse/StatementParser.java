@@ -324,7 +324,11 @@ public final class StatementParser {
             cursor.advance();
             return new Statement.Admin(function, List.of());
         }
-        return new Statement.Admin(function, cursor.list(() -> SqlValueParser.value(cursor)));
+        var arguments = cursor.list(() -> SqlValueParser.value(cursor));
+        return function.equals("split_region") || function.equals("merge_regions")
+                ? new Statement.Admin(
+                        function, arguments, RepartitionParser.options(cursor, /* waits= */ false))
+                : new Statement.Admin(function, arguments);
     }
 
     private Statement show() {

@@ -337,6 +337,11 @@ public final class RandomTable {
         if (regions.size() == 1 && isMerge && !partitionClause.isEmpty()) {
             sql = "ALTER TABLE %s%s WITH (wait = false)".formatted(name, partitionClause);
         }
+        if (place == regions.size() - 1 && random.nextInt(4) == 0) {
+            sql =
+                    "ALTER TABLE %s PARTITION BY HASH PARTITIONS %d WITH (wait = false)"
+                            .formatted(name, 1 + random.nextInt(5));
+        }
         repartitions += client.trySql(sql).isSuccess() ? 1 : 0;
     }
 

@@ -1,6 +1,7 @@
 package terrane.sim.repartition;
 
 import terrane.core.partition.PartitionExpr;
+import terrane.core.partition.PartitionHash;
 import terrane.core.repartition.RepartitionOrder;
 import terrane.core.table.Literal;
 import terrane.core.table.Table;
@@ -30,9 +31,26 @@ public final class RepartitionOrders {
         if (random.percent(10)) {
             return new RepartitionOrder.ChangeWal(random.pick(table.regions()), Optional.empty());
         }
+        if (table.partitions().version() % 4 == 2) {
+            var order = byHash(table);
+            if (order.isPresent()) {
+                return order.get();
+            }
+        }
         return count == 1 || (count < REGIONS_MAX && random.percent(50))
                 ? split(table)
                 : merge(table);
+    }
+
+    /// All regions at once, into another number of them.
+    private Optional<RepartitionOrder> byHash(Table table) {
+        int count = table.partitions().regionCount();
+        int wanted = 1 + (count + anyPlace(REGIONS_MAX - 1)) % REGIONS_MAX;
+        return table.partitions()
+                .hash()
+                .filter(hash -> count == 1 || !hash.isOfBatches())
+                .or(() -> Optional.of(PartitionHash.OF_ALL_TAGS).filter(_ -> count == 1))
+                .map(hash -> new RepartitionOrder.ByHash(table.id(), hash, wanted));
     }
 
     private int anyPlace(int count) {
