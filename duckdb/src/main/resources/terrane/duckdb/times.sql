@@ -1,6 +1,8 @@
 -- Macros for times and casts, under the rules at the top of functions.sql. Every time in DuckDB is an
 -- instant, written in UTC. A local time is what the clocks of a zone show at an instant.
 
+CREATE MACRO __local_micros(micros, zone) AS
+  coalesce(__micros_in(micros, __zone_number(zone)), __micros_by_name(micros, zone));
 CREATE MACRO __to_local(time, zone) AS make_timestamp(__local_micros(epoch_us(time), zone));
 CREATE MACRO __from_local(local, zone) AS make_timestamp(__instant_micros(epoch_us(local), zone));
 
@@ -15,6 +17,10 @@ CREATE MACRO __epoch_s(time) AS epoch_us(date_trunc('second', time::TIMESTAMP)) 
 -- Calendars
 CREATE MACRO __offset(time, zone) AS
   (__local_micros(epoch_us(time), zone) - epoch_us(time)) // 1000000;
+-- Whether DuckDB and Java have the same offsets at some seconds, and once a week from 1900 to 2100.
+CREATE MACRO __is_known_alike(zone, seconds) AS list_bool_and(list_transform(
+  seconds::BIGINT[] || range(-2208988800, 4102444800, 604800), lambda __second:
+  timezone(zone, to_timestamp(__second)) = __to_local(make_timestamp(__second * 1000000), zone)));
 CREATE MACRO __day_start(local, zone) AS make_timestamp(__first_micros(epoch_us(local), zone));
 CREATE MACRO __window_start(local, time, zone) AS
   make_timestamp(__window_micros(epoch_us(local), epoch_us(time), zone));

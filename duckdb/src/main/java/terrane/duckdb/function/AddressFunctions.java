@@ -29,6 +29,10 @@ final class AddressFunctions {
     private static final Pattern BYTE =
             Pattern.compile("\\s*0*(25[0-5]|2[0-4][0-9]|1?[0-9]{1,2})\\s*");
 
+    private record Ipv4Network(long address, int hostBits) {}
+
+    private record Ipv6Network(BigInteger address, int hostBits) {}
+
     private AddressFunctions() {}
 
     static void register(Connection c) throws SQLException {
@@ -44,7 +48,15 @@ final class AddressFunctions {
         new Signature("__ipv4_usual_network", VARCHAR, VARCHAR)
                 .register(c, row -> usualIpv4Network(row.text(0)));
         new Signature("ipv4_in_range", BOOLEAN, VARCHAR, VARCHAR)
-                .register(c, row -> isInIpv4(ipv4(row.text(0), 4), row.text(1)));
+                .register(
+                        c,
+                        row ->
+                                isIn(
+                                        ipv4(row.text(0), 4),
+                                        row.parsed(
+                                                1,
+                                                Ipv4Network.class,
+                                                AddressFunctions::ipv4Range)));
         new Signature("__ipv6_hex", VARCHAR, VARCHAR)
                 .register(c, row -> "%032x".formatted(parse(row.text(0))));
         new Signature("__ipv6_text", VARCHAR, VARCHAR).register(c, row -> ofHex(row.text(0)));
@@ -58,7 +70,15 @@ final class AddressFunctions {
         new Signature("__ipv6_usual_network", VARCHAR, VARCHAR)
                 .register(c, row -> usualNetwork(completed(row.text(0))));
         new Signature("ipv6_in_range", BOOLEAN, VARCHAR, VARCHAR)
-                .register(c, row -> isIn(parse(row.text(0)), row.text(1)));
+                .register(
+                        c,
+                        row ->
+                                isIn(
+                                        parse(row.text(0)),
+                                        row.parsed(
+                                                1,
+                                                Ipv6Network.class,
+                                                AddressFunctions::ipv6Range)));
     }
 
     /// @param partsMin how many of the four numbers must be written. The others are 0
@@ -90,13 +110,21 @@ final class AddressFunctions {
                 address, Byte.SIZE * (written < Integer.BYTES ? written : written - zeros));
     }
 
-    private static boolean isInIpv4(long address, String network) {
+    private static boolean isIn(long address, Ipv4Network network) {
+        return (address ^ network.address()) >> network.hostBits() == 0;
+    }
+
+    private static boolean isIn(BigInteger address, Ipv6Network network) {
+        return address.xor(network.address()).bitLength() <= network.hostBits();
+    }
+
+    private static Ipv4Network ipv4Range(String network) {
         var parts = NETWORK.matcher(network.strip());
         int hostBits = parts.matches() ? Integer.SIZE - Integer.parseInt(parts.group(2)) : -1;
         if (hostBits < 0) {
             throw refused("%s is no network of IPv4; write one like '10.0.0.0/8'", quoted(network));
         }
-        return (address ^ ipv4(parts.group(1), 4)) >> hostBits == 0;
+        return new Ipv4Network(ipv4(parts.group(1), 4), hostBits);
     }
 
     private static BigInteger parse(String text) {
@@ -141,23 +169,22 @@ final class AddressFunctions {
 
     /// The block for documentation or of link-local addresses, else without the last zero bytes.
     private static String usualNetwork(BigInteger address) {
-        if (isIn(address, "2001:db8::/32")) {
+        if (isIn(address, ipv6Range("2001:db8::/32"))) {
             return network(address, 32);
         }
-        if (isIn(address, "fe80::/64")) {
+        if (isIn(address, ipv6Range("fe80::/64"))) {
             return network(address, 16);
         }
         int prefix = BITS - address.getLowestSetBit() / Byte.SIZE * Byte.SIZE;
         return network(address, address.signum() == 0 ? BITS : prefix < 16 ? 64 : prefix);
     }
 
-    private static boolean isIn(BigInteger address, String network) {
+    private static Ipv6Network ipv6Range(String network) {
         var parts = NETWORK.matcher(network.strip());
         if (!parts.matches() || !parts.group(1).contains(":")) {
             throw refused(
                     "%s is no network of IPv6; write one like '2001:db8::/32'", quoted(network));
         }
-        return address.xor(parse(parts.group(1))).bitLength()
-                <= BITS - Integer.parseInt(parts.group(2));
+        return new Ipv6Network(parse(parts.group(1)), BITS - Integer.parseInt(parts.group(2)));
     }
 }

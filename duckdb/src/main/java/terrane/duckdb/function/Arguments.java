@@ -4,6 +4,9 @@ import org.duckdb.DuckDBDataChunkReader;
 import org.duckdb.DuckDBReadableVector;
 
 import java.math.BigDecimal;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.LongStream;
 
 /// The arguments of a function in one row, by their positions from 0.
@@ -13,6 +16,9 @@ final class Arguments {
 
     private final DuckDBReadableVector[] columns;
     private long row;
+
+    /// By position: the last text that was [#parsed], and what became of it.
+    private final Map<Integer, Map.Entry<String, Object>> lastParsed = new HashMap<>();
 
     Arguments(DuckDBDataChunkReader chunk) {
         columns =
@@ -34,6 +40,20 @@ final class Arguments {
 
     String text(int position) {
         return columns[position].getString(row);
+    }
+
+    /// Parses a text only if it differs from that of the row before. A constant, such as a pattern,
+    /// comes anew with each row.
+    ///
+    /// @param parse the same for each row
+    <T> T parsed(int position, Class<T> type, Function<String, T> parse) {
+        String text = text(position);
+        var last = lastParsed.get(position);
+        if (last == null || !last.getKey().equals(text)) {
+            last = Map.entry(text, parse.apply(text));
+            lastParsed.put(position, last);
+        }
+        return type.cast(last.getValue());
     }
 
     double real(int position) {

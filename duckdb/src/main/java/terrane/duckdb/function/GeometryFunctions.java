@@ -10,12 +10,14 @@ import static terrane.duckdb.function.Arguments.refused;
 
 import com.google.common.geometry.S2LatLng;
 
+import org.jspecify.annotations.Nullable;
 import org.locationtech.jts.geom.Geometry;
 import org.locationtech.jts.geom.Point;
 import org.locationtech.jts.io.ParseException;
 import org.locationtech.jts.io.WKTReader;
 import org.locationtech.jts.operation.relateng.RelateNG;
 import org.locationtech.jts.operation.relateng.RelatePredicate;
+import org.locationtech.jts.operation.relateng.TopologyPredicate;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -27,6 +29,28 @@ final class GeometryFunctions {
 
     /// The reader recurses into collections.
     private static final int DEPTH_MAX = 32;
+
+    /// A geometry that gets an index of its edges when a second row asks for it.
+    private static final class Shape {
+        private final Geometry geometry;
+        private boolean isUsed;
+        private @Nullable RelateNG prepared;
+
+        Shape(Geometry geometry) {
+            this.geometry = geometry;
+        }
+
+        boolean relate(Shape other, TopologyPredicate predicate) {
+            if (!isUsed) {
+                isUsed = true;
+                return RelateNG.relate(geometry, other.geometry, predicate);
+            }
+            if (prepared == null) {
+                prepared = RelateNG.prepare(geometry);
+            }
+            return prepared.evaluate(other.geometry, predicate);
+        }
+    }
 
     private GeometryFunctions() {}
 
@@ -43,23 +67,29 @@ final class GeometryFunctions {
         new Signature("st_contains", BOOLEAN, VARCHAR, VARCHAR)
                 .register(
                         c,
-                        row ->
-                                RelateNG.relate(
-                                        shape(row, 0), shape(row, 1), RelatePredicate.contains()));
+                        row -> relate(row, RelatePredicate.contains(), RelatePredicate.within()));
         new Signature("st_within", BOOLEAN, VARCHAR, VARCHAR)
                 .register(
                         c,
-                        row ->
-                                RelateNG.relate(
-                                        shape(row, 0), shape(row, 1), RelatePredicate.within()));
+                        row -> relate(row, RelatePredicate.within(), RelatePredicate.contains()));
         new Signature("st_intersects", BOOLEAN, VARCHAR, VARCHAR)
                 .register(
                         c,
                         row ->
-                                RelateNG.relate(
-                                        shape(row, 0),
-                                        shape(row, 1),
+                                relate(
+                                        row,
+                                        RelatePredicate.intersects(),
                                         RelatePredicate.intersects()));
+    }
+
+    /// @param converse holds of the second geometry and the first if the predicate does of these
+    private static boolean relate(
+            Arguments row, TopologyPredicate predicate, TopologyPredicate converse) {
+        var first = row.parsed(0, Shape.class, GeometryFunctions::read);
+        var second = row.parsed(1, Shape.class, GeometryFunctions::read);
+        return first.geometry.getNumPoints() >= second.geometry.getNumPoints()
+                ? first.relate(second, predicate)
+                : second.relate(first, converse);
     }
 
     private static double sphereDistance(Arguments row) {
@@ -75,7 +105,10 @@ final class GeometryFunctions {
     }
 
     private static Geometry shape(Arguments row, int position) {
-        String text = row.text(position);
+        return row.parsed(position, Shape.class, GeometryFunctions::read).geometry;
+    }
+
+    private static Shape read(String text) {
         int depth = 0;
         for (int i = 0; i < text.length(); i++) {
             depth += text.charAt(i) == '(' ? 1 : text.charAt(i) == ')' ? -1 : 0;
@@ -84,7 +117,7 @@ final class GeometryFunctions {
             }
         }
         try {
-            return new WKTReader().read(text);
+            return new Shape(new WKTReader().read(text));
         } catch (ParseException | IllegalArgumentException e) {
             throw refused(
                     "%s is no geometry (%s); write one like 'POINT(13.4 52.5)'",

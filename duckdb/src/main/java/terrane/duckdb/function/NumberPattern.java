@@ -10,13 +10,15 @@ import java.util.Locale;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
-/// Writes one number by a pattern of PostgreSQL's `to_char`, as in the locale C.
+/// Writes numbers by a pattern of PostgreSQL's `to_char`, as in the locale C.
 final class NumberPattern {
     private static final Pattern PART =
             Pattern.compile(
                     "EEEE|FM|MI|PL|PR|RN|SG|TH|eeee|fm|mi|pl|pr|rn|sg|th"
                             + "|\\\\\"|\"(?:[^\"\\\\]|\\\\.?)*+\"?|.",
                     Pattern.DOTALL);
+
+    private static final Pattern NUMBER = Pattern.compile("-?[0-9.]+(e[-+]?[0-9]{1,3})?");
 
     private static final String[] NUMERALS = {
         "M", "CM", "D", "CD", "C", "XC", "L", "XL", "X", "IX", "V", "IV", "I"
@@ -36,7 +38,6 @@ final class NumberPattern {
 
     private final int wholeCount;
     private final int fractionCount;
-    private final StringBuilder out = new StringBuilder();
 
     NumberPattern(String pattern) {
         written = PART.matcher(pattern).results().map(MatchResult::group).toList();
@@ -76,12 +77,11 @@ final class NumberPattern {
         }
         int shift = parts.contains("V") ? digitCount(parts.indexOf("V"), parts.size()) : 0;
         var rounded = value.movePointRight(shift).setScale(fractionCount, RoundingMode.HALF_UP);
-        write(digits(rounded), rounded.signum() < 0 || number.equals("-inf"));
-        return out.toString();
+        return write(digits(rounded), rounded.signum() < 0 || number.equals("-inf"));
     }
 
     private static BigDecimal parse(String number) {
-        var value = number.matches("-?[0-9.]+(e[-+]?[0-9]{1,3})?") ? new BigDecimal(number) : null;
+        var value = NUMBER.matcher(number).matches() ? new BigDecimal(number) : null;
         if (value == null) {
             throw refused("to_char takes a time or a number; cast %s to one", quoted(number));
         }
@@ -119,7 +119,8 @@ final class NumberPattern {
         return new String(digits);
     }
 
-    private void write(String digits, boolean isNegative) {
+    private String write(String digits, boolean isNegative) {
+        var out = new StringBuilder();
         int next = 0;
         boolean hasBegun = false;
         for (int i = 0; i < parts.size(); i++) {
@@ -141,6 +142,7 @@ final class NumberPattern {
                 out.append(signBehind(isNegative));
             }
         }
+        return out.toString();
     }
 
     private String blank() {

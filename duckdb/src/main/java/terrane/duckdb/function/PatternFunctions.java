@@ -18,18 +18,25 @@ final class PatternFunctions {
         new Signature("__pg_interval_text", VARCHAR, BIGINT, BIGINT, BIGINT, VARCHAR)
                 .register(c, PatternFunctions::interval);
         new Signature("__pg_number_text", VARCHAR, VARCHAR, VARCHAR)
-                .register(c, row -> new NumberPattern(row.text(1)).format(row.text(0)));
+                .register(
+                        c,
+                        row ->
+                                row.parsed(1, NumberPattern.class, NumberPattern::new)
+                                        .format(row.text(0)));
     }
 
     /// Takes seconds since 1970, nanoseconds, a zone and the pattern.
     private static String time(Arguments row) {
         var time = Instant.ofEpochSecond(row.integer(0), row.integer(1));
-        return TimePattern.format(time.atZone(ZoneId.of(row.text(2))), row.text(3));
+        return pattern(row).format(time.atZone(row.parsed(2, ZoneId.class, ZoneId::of)));
     }
 
     /// Takes months, days, microseconds and the pattern.
     private static String interval(Arguments row) {
-        return TimePattern.formatInterval(
-                row.integer(0), row.integer(1), row.integer(2), row.text(3));
+        return pattern(row).formatInterval(row.integer(0), row.integer(1), row.integer(2));
+    }
+
+    private static TimePattern pattern(Arguments row) {
+        return row.parsed(3, TimePattern.class, TimePattern::new);
     }
 }

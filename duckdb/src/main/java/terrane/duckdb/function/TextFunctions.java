@@ -74,7 +74,9 @@ final class TextFunctions {
     /// The groups of the first match, or the match if there are none, as an array of JSON.
     private static @Nullable Object groups(Arguments row) {
         try {
-            var match = com.google.re2j.Pattern.compile(row.text(1)).matcher(row.text(0));
+            var match =
+                    row.parsed(1, com.google.re2j.Pattern.class, com.google.re2j.Pattern::compile)
+                            .matcher(row.text(0));
             if (!match.find()) {
                 return null;
             }
@@ -92,14 +94,18 @@ final class TextFunctions {
 
     /// Takes and returns hexadecimal digits.
     private static String digest(Arguments row) {
-        String name = row.text(1).toUpperCase(Locale.ROOT).replaceFirst("^SHA(?=\\d{3}$)", "SHA-");
+        var algorithm = row.parsed(1, MessageDigest.class, TextFunctions::algorithm);
+        return HexFormat.of().formatHex(algorithm.digest(HexFormat.of().parseHex(row.text(0))));
+    }
+
+    private static MessageDigest algorithm(String name) {
         try {
-            byte[] bytes = HexFormat.of().parseHex(row.text(0));
-            return HexFormat.of().formatHex(MessageDigest.getInstance(name).digest(bytes));
+            return MessageDigest.getInstance(
+                    name.toUpperCase(Locale.ROOT).replaceFirst("^SHA(?=\\d{3}$)", "SHA-"));
         } catch (NoSuchAlgorithmException _) {
             throw Arguments.refused(
                     "there is no digest %s; use md5, sha224, sha256, sha384 or sha512",
-                    Arguments.quoted(row.text(1)));
+                    Arguments.quoted(name));
         }
     }
 }

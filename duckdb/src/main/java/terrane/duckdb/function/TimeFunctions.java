@@ -38,7 +38,14 @@ final class TimeFunctions {
     }
 
     static void register(Connection connection) throws SQLException {
-        register(connection, "__local_micros", 1, (n, zone) -> toLocal(n[0], zone));
+        new Signature("__zone_number", BIGINT, VARCHAR)
+                .register(connection, row -> number(row.text(0)));
+        register(
+                connection,
+                "__micros_by_name",
+                1,
+                (n, zone) -> Math.addExact(n[0], offsetMicros(n[0], zone)));
+        LocalMicros.register(connection);
         register(connection, "__instant_micros", 1, (n, zone) -> fromLocal(n[0], zone));
         register(connection, "__window_micros", 2, (n, zone) -> windowStart(n[0], n[1], zone));
         register(connection, "__add_calendar", 3, (n, zone) -> add(n[0], n[1], n[2], zone));
@@ -46,6 +53,15 @@ final class TimeFunctions {
         register(connection, "__month_bucket", 3, (n, zone) -> monthBucket(n[0], n[1], n[2], zone));
         new Signature("__read_micros", BIGINT, VARCHAR, VARCHAR)
                 .register(connection, row -> read(row.text(0), ZoneId.of(row.text(1))));
+    }
+
+    /// @return null for a wrong name, which is an error only beside a time
+    private static @Nullable Long number(String zone) {
+        try {
+            return LocalMicros.number(zone(zone));
+        } catch (BadArgumentException e) {
+            return null;
+        }
     }
 
     /// Reads text as a constant is read.
@@ -61,10 +77,6 @@ final class TimeFunctions {
     private static long offsetMicros(long micros, ZoneId zone) {
         var instant = Instant.ofEpochSecond(Math.floorDiv(micros, MICROS));
         return zone.getRules().getOffset(instant).getTotalSeconds() * MICROS;
-    }
-
-    private static long toLocal(long micros, ZoneId zone) {
-        return Math.addExact(micros, offsetMicros(micros, zone));
     }
 
     /// A local time that occurs twice is the earlier one; one that is skipped moves on by the gap.

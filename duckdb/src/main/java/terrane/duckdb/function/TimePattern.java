@@ -2,14 +2,18 @@ package terrane.duckdb.function;
 
 import static terrane.duckdb.function.Arguments.refused;
 
+import org.jspecify.annotations.Nullable;
+
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.IsoFields;
 import java.time.temporal.JulianFields;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
+import java.util.function.Function;
 import java.util.regex.MatchResult;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// Writes times and intervals by the patterns of PostgreSQL's `to_char`, in English. `FF7` to `FF9`
@@ -32,6 +36,11 @@ final class TimePattern {
     private static final DateTimeFormatter ZONE = DateTimeFormatter.ofPattern("zzz", Locale.US);
     private static final int NAME_WIDTH = 9;
 
+    private final List<Function<Fields, String>> parts = new ArrayList<>();
+
+    private record Keyword(
+            @Nullable String prefix, String written, String upper, @Nullable String suffix) {}
+
     /// What times and intervals both have. The parts of an interval may be negative.
     private record Clock(
             long year, long month, long day, long hour, long minute, long second, long nanos) {}
@@ -41,9 +50,19 @@ final class TimePattern {
         String text(String keyword, boolean isPadded);
     }
 
-    private TimePattern() {}
+    TimePattern(String pattern) {
+        int end = 0;
+        for (var found : PART.matcher(pattern).results().toList()) {
+            String before = pattern.substring(end, found.start());
+            parts.add(_ -> before);
+            parts.add(part(found));
+            end = found.end();
+        }
+        String rest = pattern.substring(end);
+        parts.add(_ -> rest);
+    }
 
-    static String format(ZonedDateTime time, String pattern) {
+    String format(ZonedDateTime time) {
         var clock =
                 new Clock(
                         yearOfEra(time.getYear()),
@@ -53,11 +72,10 @@ final class TimePattern {
                         time.getMinute(),
                         time.getSecond(),
                         time.getNano());
-        return format(
-                pattern, (keyword, isPadded) -> calendarField(time, clock, keyword, isPadded));
+        return format((keyword, isPadded) -> calendarField(time, clock, keyword, isPadded));
     }
 
-    static String formatInterval(long months, long days, long micros, String pattern) {
+    String formatInterval(long months, long days, long micros) {
         long seconds = micros / 1_000_000;
         var clock =
                 new Clock(
@@ -68,33 +86,45 @@ final class TimePattern {
                         seconds / 60 % 60,
                         seconds % 60,
                         micros % 1_000_000 * 1000);
-        return format(pattern, (keyword, isPadded) -> clockField(clock, keyword, isPadded));
+        return format((keyword, isPadded) -> clockField(clock, keyword, isPadded));
     }
 
-    private static String format(String pattern, Fields fields) {
-        return PART.matcher(pattern)
-                .replaceAll(part -> Matcher.quoteReplacement(text(part, fields)));
+    private String format(Fields fields) {
+        var text = new StringBuilder();
+        parts.forEach(part -> text.append(part.apply(fields)));
+        return text.toString();
     }
 
-    private static String text(MatchResult part, Fields fields) {
-        String written = part.group(2);
+    private static Function<Fields, String> part(MatchResult found) {
+        String written = found.group(2);
         if (written == null) {
-            return part.group(4) != null
-                    ? ESCAPE.matcher(part.group(4)).replaceAll("$1")
-                    : part.group().startsWith("\\") ? "\"" : "";
+            String literal =
+                    found.group(4) != null
+                            ? ESCAPE.matcher(found.group(4)).replaceAll("$1")
+                            : found.group().startsWith("\\") ? "\"" : "";
+            return _ -> literal;
         }
-        String keyword = written.toUpperCase(Locale.ROOT);
+        var keyword =
+                new Keyword(
+                        found.group(1), written, written.toUpperCase(Locale.ROOT), found.group(3));
+        return fields -> text(keyword, fields);
+    }
+
+    private static String text(Keyword part, Fields fields) {
+        String keyword = part.upper();
+        String written = part.written();
         boolean isName = keyword.equals("DAY") || keyword.equals("MONTH");
-        String prefix = part.group(1);
+        String prefix = part.prefix();
         String text =
                 fields.text(keyword, prefix == null || (prefix.equalsIgnoreCase("TM") && !isName));
         if (text.isEmpty()) {
             return text;
         }
         if (Character.isDigit(text.charAt(text.length() - 1))) {
-            boolean isOrdinal =
-                    part.group(3) != null && !keyword.startsWith("TZ") && !keyword.equals("OF");
-            return isOrdinal ? text + NumberPattern.ordinal(text, part.group(3)) : text;
+            String suffix = part.suffix();
+            return suffix != null && !keyword.startsWith("TZ") && !keyword.equals("OF")
+                    ? text + NumberPattern.ordinal(text, suffix)
+                    : text;
         }
         String lower = text.toLowerCase(Locale.ROOT);
         return written.equals(keyword)

@@ -22,12 +22,14 @@ class PatternFunctionsTest {
                     """)
     void timeIsWrittenAsByPostgres(String pattern, String text) {
         var time = ZonedDateTime.parse("2024-12-30T00:05:09.123456789+01:00[Europe/Berlin]");
-        assertThat(TimePattern.format(time, pattern)).isEqualTo(text);
+        assertThat(new TimePattern(pattern).format(time)).isEqualTo(text);
     }
 
     @Test
     void hoursOfAnIntervalGoBeyondADay() {
-        assertThat(TimePattern.formatInterval(14, 3, 198_062_500_000L, "YY MM DD HH24:MI:SS.MS"))
+        assertThat(
+                        new TimePattern("YY MM DD HH24:MI:SS.MS")
+                                .formatInterval(14, 3, 198_062_500_000L))
                 .isEqualTo("01 02 03 55:01:02.500");
     }
 
