@@ -76,3 +76,11 @@ error: no address of IPv6
 
 SELECT ipv4_in_range('10.1.2.3', '10.0.0.0/33');
 error: no network of IPv4
+
+-- A shape that stays from row to row gets an index, and one that changes does not keep it.
+SELECT i // 5, count(*) FILTER (st_contains(shape, point)), count(*) FILTER (st_within(point, shape)),
+  count(*) FILTER (st_within(shape, point)), count(*) FILTER (st_intersects(point, shape))
+FROM (SELECT i, wkt_point_from_latlng(1, i % 5) AS point, replace('POLYGON((0 0, # 0, # 2, 0 2, 0 0))', '#', (i // 5 + 2)::STRING) AS shape FROM range(10) r(i))
+GROUP BY 1 ORDER BY 1;
+| 0 | 1 | 1 | 0 | 3 |
+| 1 | 2 | 2 | 0 | 4 |

@@ -95,3 +95,15 @@ SELECT host, (SELECT sum(v) FROM hosts WHERE name = 'd') FROM t GROUP BY host HA
 
 SELECT host, sum(v) AS s, (SELECT count(*) FROM hosts WHERE cores < s) FROM t WHERE host = 'a' GROUP BY host;
 | a | 15.0 | 2 |
+
+-- A table that merges its rows has no two equal ones.
+CREATE TABLE merged (host STRING PRIMARY KEY, ts TIMESTAMP TIME INDEX, v INT);
+
+CREATE TABLE appended (host STRING PRIMARY KEY, ts TIMESTAMP TIME INDEX, v INT) WITH (append_mode = 'true');
+
+INSERT INTO merged VALUES ('a', 1, 1), ('a', 1, 1), ('b', 1, 1), (NULL, 1, 1), (NULL, 1, 1);
+
+INSERT INTO appended VALUES ('a', 1, 1), ('a', 1, 1), ('b', 1, 1), (NULL, 1, 1), (NULL, 1, 1);
+
+SELECT (SELECT count(*) FROM (SELECT DISTINCT * FROM merged)), (SELECT count(*) FROM (SELECT DISTINCT * FROM appended)), (SELECT count(*) FROM (SELECT DISTINCT * EXCLUDE (host) FROM merged)), (SELECT count(*) FROM (SELECT DISTINCT * FROM (SELECT 'x' AS host, ts FROM merged)));
+| 3 | 3 | 1 | 1 |

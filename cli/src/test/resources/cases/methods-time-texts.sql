@@ -41,13 +41,19 @@ methods: PUSHDOWN
 | 2025-03-31 | 128 |
 
 EXPLAIN SELECT to_char(ts, 'Dy'), sum(v) FROM t GROUP BY 1;
-contains: spans of 24h
+contains: groups by isodow(ts, 'Z')
 
 EXPLAIN SELECT strftime(ts, '%Y %H'), sum(v) FROM t GROUP BY 1;
+contains: groups by hour(ts, 'Z'), year_start(ts, 'Z')
+
+EXPLAIN SELECT strftime(ts, '%Y-%m-%d %H'), sum(v) FROM t GROUP BY 1;
 contains: spans of 1h
 
+EXPLAIN SELECT to_char(ts, 'DDth'), sum(v) FROM t GROUP BY 1;
+contains: spans of 24h
+
 EXPLAIN SELECT (ts - INTERVAL '6 hours')::DATE, sum(v) FROM t GROUP BY 1;
-contains: spans of 6h
+contains: groups by date(ts, '-06:00')
 
 EXPLAIN SELECT hour(ts AT TIME ZONE 'Europe/Berlin'), sum(v) FROM t GROUP BY 1;
 contains: spans of 15m

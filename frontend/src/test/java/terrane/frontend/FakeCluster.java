@@ -23,6 +23,7 @@ import terrane.core.catalog.ChangeResult;
 import terrane.core.partition.PartitionRule;
 import terrane.core.rows.RowBatch;
 import terrane.core.rows.RowBatchCodec;
+import terrane.core.scan.PieceRequest;
 import terrane.core.table.Column;
 import terrane.core.table.MetricTables;
 import terrane.core.table.Table;
@@ -83,6 +84,7 @@ public final class FakeCluster implements RpcClient {
     private final List<FrontendRequest<?>> asked = new ArrayList<>();
     private final List<RegionRequest.Write> attempts = new ArrayList<>();
     private final List<Integer> bundles = new ArrayList<>();
+    private final List<PieceRequest> pieces = new ArrayList<>();
     private final List<RegionRequest.Scan> scans = new ArrayList<>();
     private final Deque<Function<RegionRequest.Scan, ReplyStream<RegionRequest.ScanChunk>>>
             streams = new ArrayDeque<>();
@@ -255,6 +257,10 @@ public final class FakeCluster implements RpcClient {
 
     public synchronized List<RegionRequest.Write> attempts() {
         return List.copyOf(attempts);
+    }
+
+    public synchronized List<PieceRequest> pieces() {
+        return List.copyOf(pieces);
     }
 
     public synchronized List<RegionRequest.Scan> scans() {
@@ -567,6 +573,9 @@ public final class FakeCluster implements RpcClient {
     public synchronized <R extends Reply> ReplyStream<R> stream(
             Address to, Request<R> request, Duration atMost) {
         reads.add(request.getClass().getSimpleName());
+        if (request instanceof RegionRequest.Compute compute) {
+            pieces.addAll(compute.pieces());
+        }
         if (!readFailures.isEmpty()) {
             throw readFailures.remove();
         }

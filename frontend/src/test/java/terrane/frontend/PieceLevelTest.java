@@ -2,13 +2,21 @@ package terrane.frontend;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import terrane.core.ErrorCode;
 import terrane.core.FormatLevel;
+import terrane.core.TerraneException;
+import terrane.core.scan.RowExpr;
 
+import java.net.URLEncoder;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
 
 /// A datanode of an earlier release gets no piece that it cannot read.
 class PieceLevelTest {
@@ -73,6 +81,75 @@ class PieceLevelTest {
             assertThat(math.contains("with max(ln(usage))")).as(math).isEqualTo(hasThem);
             assertThat(draw.contains("where (random() < 0.5)")).as(draw).isEqualTo(hasThem);
             assertThat(lookup.contains("with max((usage * ")).as(lookup).isEqualTo(hasThem);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"19, 0", "20, 3"})
+    void periodsNeedTheirLevel(int level, int expected, @TempDir Path folder) throws Exception {
+        var cluster = new FakeCluster();
+        cluster.level = new FormatLevel(level);
+        try (var frontend = new FakeFrontend(cluster, folder)) {
+            assertThat(frontend.post("/write?db=public", "cpu,host=a usage=1 7").statusCode())
+                    .isEqualTo(204);
+            String days =
+                    "range(TIMESTAMP '1970-01-01', TIMESTAMP '1970-01-09', INTERVAL 1 DAY) r(day)";
+
+            for (String form :
+                    List.of(
+                            "SELECT usage FROM %s JOIN cpu ON greptime_timestamp = day",
+                            "SELECT usage FROM %s ASOF JOIN cpu ON greptime_timestamp <= day",
+                            "SELECT sum(usage) FROM %s JOIN cpu ON greptime_timestamp <= day +"
+                                    + " INTERVAL 1 MONTH")) {
+                cluster.failNextRead(TerraneException.rejected(ErrorCode.TABLE_EXISTS, "enough"));
+                assertThat(
+                                frontend.post(
+                                                "/v1/sql?sql="
+                                                        + URLEncoder.encode(
+                                                                form.formatted(days), UTF_8),
+                                                "")
+                                        .body())
+                        .contains("enough");
+            }
+
+            assertThat(cluster.pieces())
+                    .hasSizeGreaterThanOrEqualTo(3)
+                    .filteredOn(piece ->
+                            piece.expressions()
+                                    .flatMap(RowExpr::parts)
+                                    .anyMatch(RowExpr.Period.class::isInstance))
+                    .hasSize(expected);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"19, false", "20, true"})
+    void calendarsNeedTheirLevel(int level, boolean reads, @TempDir Path folder) throws Exception {
+        var cluster = new FakeCluster();
+        cluster.level = new FormatLevel(level);
+        try (var frontend = new FakeFrontend(cluster, folder)) {
+            assertThat(frontend.post("/write?db=public", "cpu,host=a usage=1 7").statusCode())
+                    .isEqualTo(204);
+
+            for (String form :
+                    List.of(
+                            "SELECT sum(usage) FROM cpu WHERE month($) = 5",
+                            "SELECT DISTINCT ON (month($)) * FROM cpu ORDER BY month($), usage",
+                            "SELECT sum(usage) OVER (PARTITION BY host, year($), month($)) FROM cpu"
+                                    + " WHERE usage > 0",
+                            "SELECT sum(usage * range) FROM cpu JOIN range(9) ON month($) ="
+                                    + " range")) {
+                String plan = frontend.sql("EXPLAIN " + form.replace("$", "greptime_timestamp"));
+
+                assertThat(
+                                Stream.of(
+                                                "month(greptime_timestamp, 'Z')",
+                                                "a month in Z",
+                                                "to_real($1)")
+                                        .anyMatch(plan::contains))
+                        .as(plan)
+                        .isEqualTo(reads);
+            }
         }
     }
 

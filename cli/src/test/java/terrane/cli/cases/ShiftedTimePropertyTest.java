@@ -4,17 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.IOException;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 
-/// A condition on the day, a bucket or a shift of the time narrows the scan, and loses no row by
-/// it. The same condition in a FILTER narrows nothing, and says what is right.
+/// A condition on the day, a bucket, a shift, a number or the text of the time narrows the scan,
+/// and loses no row by it. The same condition in a FILTER narrows nothing, and says what is right.
 @ExtendWith(CaseCluster.Shared.class)
 class ShiftedTimePropertyTest {
     /// The ends of a year and of a February, and changes of daylight saving time.
@@ -42,29 +46,98 @@ class ShiftedTimePropertyTest {
                     "($ + INTERVAL '1 month')",
                     "($ - INTERVAL '1 month')");
 
+    /// Of a time `$`, and compared with their values at a constant.
+    private static final List<String> DERIVED =
+            List.of(
+                    "$",
+                    "epoch($) * 1000",
+                    "-epoch_ms($)",
+                    "floor(extract(epoch FROM $) / 3600)",
+                    "extract(epoch FROM $)::INT",
+                    "(5 - to_unixtime($)) // -7",
+                    "epoch($) * 0",
+                    "epoch($) % 86400",
+                    "1e12 / epoch($)",
+                    "round(epoch($), -4)",
+                    "$::TIMESTAMP::BIGINT / 1000",
+                    "abs(epoch($) - 1710037800)",
+                    "abs(date_diff('day', $, TIMESTAMP '2024-03-20'))",
+                    "epoch(now()) - epoch($)",
+                    "extract(epoch FROM now() - $)",
+                    "now() - $",
+                    "TIMESTAMP '2024-03-10 07:00:00' - $",
+                    "date_diff('minute', $, now())",
+                    "date_diff('month', now(), $)",
+                    "date_diff('week', $, TIMESTAMP '2024-03-10')",
+                    "current_date - $::DATE",
+                    "$ + (now() - (now() - INTERVAL 3 DAY))",
+                    "age(now(), $)",
+                    "age($, TIMESTAMP '2024-01-31 12:00:00')",
+                    "year($)",
+                    "isoyear($)",
+                    "yearweek($)",
+                    "week($)",
+                    "($::TIMESTAMPTZ AT TIME ZONE 'America/New_York')",
+                    "date_diff('day', $, now())",
+                    "date_diff('year', $, now())",
+                    "date_part('day', now() - $)",
+                    "quarter($)",
+                    "month($)",
+                    "day($)",
+                    "hour($)",
+                    "minute($)",
+                    "$::STRING",
+                    "left($::STRING, 13)",
+                    "substr($::STRING, 6, 5)",
+                    "epoch_ms($)::STRING",
+                    "date_format($, '%Y-%m-%d')",
+                    "strftime($, '%Y%m%d %H:%M')",
+                    "strftime($, '%Y-%d')",
+                    "strftime($, '%d.%m.%Y')",
+                    "to_char($, 'YYYY-MM-DD HH24:MI')",
+                    "to_char($, 'YYYY-MM-DD HH')",
+                    "date_trunc('day', $, 'Pacific/Apia')",
+                    "date_trunc('hour', $, 'America/New_York')");
+
+    /// An aggregate, and what makes groups, rows or first rows of the piece below it.
+    private static final List<Map.Entry<String, String>> FORMS =
+            List.of(
+                    Map.entry("count(*)", ""),
+                    Map.entry("count(*)", "LIMIT 9999"),
+                    Map.entry(
+                            "max(ts)",
+                            "QUALIFY row_number() OVER (PARTITION BY k ORDER BY ts DESC) = 1"),
+                    Map.entry("min(ts)", "QUALIFY rank() OVER (PARTITION BY k ORDER BY ts) <= 2"));
+
     private final Dice dice = new Dice();
 
     @Test
     void narrowedScansFindAllRows(CaseCluster cluster) throws IOException, InterruptedException {
         var failures = new ArrayList<String>();
-        int rounds = Dice.rounds(300);
+        int rounds = Dice.rounds(500);
         int compared = 0;
         try (var session = cluster.open("shifted_time_property")) {
             for (int digits : List.of(0, 9)) {
                 session.execute(
-                        "CREATE TABLE t%d (ts TIMESTAMP(%d) TIME INDEX, v INT)"
+                        "CREATE TABLE t%d (ts TIMESTAMP(%d) TIME INDEX, v INT, k TEXT PRIMARY KEY)"
                                 .formatted(digits, digits));
-                session.execute("INSERT INTO t%d VALUES %s".formatted(digits, rows()));
+                for (var some : rows()) {
+                    session.execute("INSERT INTO t%d VALUES %s".formatted(digits, some));
+                    session.execute("ADMIN flush_table('t%d')".formatted(digits));
+                }
             }
             for (int round = 0; round < rounds; round++) {
                 String zone = "SET time_zone = '%s'; ".formatted(dice.pick(Dice.ZONES));
-                String table = dice.pick("t0", "t9", "(SELECT v, ts FROM t9)");
+                String table = dice.pick("t0", "t9", "(SELECT v, k, ts FROM t9)");
                 String condition = condition();
+                var form = dice.pick(FORMS);
                 var expected =
                         session.runOnce(
-                                "%sSET direct_scan = false; SELECT count(*) FILTER (%s) FROM %s"
-                                        .formatted(zone, condition, table));
-                String sql = "%sSELECT count(*) FROM %s WHERE %s".formatted(zone, table, condition);
+                                "%sSET direct_scan = false; SELECT %s FILTER (%s) FROM %s"
+                                        .formatted(zone, form.getKey(), condition, table));
+                String sql =
+                        "%sSELECT %s FROM (FROM %s WHERE %s %s)"
+                                .formatted(zone, form.getKey(), table, condition, form.getValue());
                 if (expected.error().isEmpty()) {
                     compared++;
                     var found = session.runOnce(sql);
@@ -78,8 +151,40 @@ class ShiftedTimePropertyTest {
         assertThat(compared).isGreaterThan(rounds * 3 / 4);
     }
 
-    /// Each half hour around the days or a nanosecond before, and some of all others.
-    private String rows() {
+    /// Each value is that of rows just behind a step back, which the ends of a cell do not enclose.
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            textBlock =
+                    """
+                    1 | UTC | 3 | epoch(ts + INTERVAL 1 MONTH) * 2 = 3418329602
+                    2 | Australia/South | 2 | strftime(ts, '%Y%m%d%H%M%S') = '20240407020001'
+                    3 | UTC | 1 | epoch(ts) > 0 AND day(ts) = 31
+                    4 | UTC | 1 | abs(epoch(ts) - 1704067201) < 1
+                    5 | UTC | 2 | to_char(ts, 'YYYYMMDDTHH24:MI:SS') = '20240406THH24:30:01'
+                    """)
+    void valuesThatStepBackLoseNoRow(
+            int number, String zone, int count, String condition, CaseCluster cluster)
+            throws IOException, InterruptedException {
+        try (var session = cluster.open("shifted_time_steps_" + number)) {
+            session.execute(
+                    """
+                    CREATE TABLE t (ts TIMESTAMP TIME INDEX);
+                    INSERT INTO t VALUES ('2024-01-01 00:00:01'), ('2024-01-29 00:00:01'),
+                      ('2024-01-30 00:00:01'), ('2024-01-31 00:00:01'),
+                      ('2024-04-06 15:30:01'), ('2024-04-06 16:30:01')
+                    """);
+            session.execute("SET time_zone = '%s'".formatted(zone));
+
+            assertThat(session.run("SELECT count(*) FROM t WHERE " + condition).rows())
+                    .containsExactly("| %d |".formatted(count));
+        }
+    }
+
+    /// Each half hour around the days or a nanosecond before, and some of all others, in files of
+    /// different times.
+    private List<String> rows() {
         var rows = new ArrayList<Instant>();
         for (var day : DAYS) {
             IntStream.range(-120, 120)
@@ -92,11 +197,21 @@ class ShiftedTimePropertyTest {
         IntStream.range(0, 1_500)
                 .forEach(i ->
                         rows.add(Instant.parse("2022-12-01T00:00:00Z").plusSeconds(47_003L * i)));
-        return rows.stream().map("('%s', 1)"::formatted).collect(Collectors.joining(", "));
+        rows.addAll(
+                List.of(
+                        Instant.parse("1800-03-10T00:00:00Z"),
+                        Instant.parse("2200-03-10T00:00:00Z")));
+        return rows.stream()
+                .sorted()
+                .map("('%s', 1, 'a')"::formatted)
+                .gather(Gatherers.windowFixed(400))
+                .map(some -> String.join(", ", some))
+                .toList();
     }
 
     private String condition() {
-        return switch (dice.below(8)) {
+        return switch (dice.below(10)) {
+            case 8, 9 -> String.join(" AND ", comparison(), comparison(), comparison());
             case 0 -> "(%s OR %s)".formatted(comparison(), comparison());
             case 1 ->
                     "NOT (%s %s %s)".formatted(comparison(), dice.pick("AND", "OR"), comparison());
@@ -110,7 +225,39 @@ class ShiftedTimePropertyTest {
         String value = dice.pick(VALUES).replace("$", inner).replace("$", "ts");
         String operator = dice.pick("=", "<", "<=", ">", ">=", "<>");
         long seconds = Instant.parse(dice.pick(DAYS) + "T00:00:00Z").getEpochSecond();
-        return switch (dice.below(10)) {
+        String derived = "(%s)".formatted(dice.pick(DERIVED));
+        String own = derived.replace("$", dice.below(2) == 0 ? "ts" : value);
+        Supplier<String> other = () -> derived.replace("$", moment());
+        return switch (dice.below(20)) {
+            case 10, 11, 12, 13 -> "%s %s %s".formatted(own, operator, other.get());
+            case 14 -> "%s %s %s".formatted(other.get(), operator, own);
+            case 15, 16 ->
+                    "%s %s %s AND %s"
+                            .formatted(
+                                    own,
+                                    dice.pick("BETWEEN", "NOT BETWEEN"),
+                                    other.get(),
+                                    other.get());
+            case 17 -> "%s IN (%s, %s)".formatted(own, other.get(), other.get());
+            case 19 ->
+                    "%s %s %s"
+                            .formatted(
+                                    value,
+                                    operator,
+                                    dice.pick(
+                                            "#",
+                                            "# - INTERVAL 1 DAY",
+                                            "coalesce(#, DATE '2024-03-10')"))
+                            .replace(
+                                    "#",
+                                    "(SELECT %s FROM t0 WHERE ts < %s%s)"
+                                            .formatted(
+                                                    dice.pick(VALUES).replace("$", "max(ts)"),
+                                                    moment(),
+                                                    dice.pick("", "", " HAVING false")));
+            case 18 ->
+                    "%s::STRING LIKE '%s%s'"
+                            .formatted(value, dice.pick(DAYS), dice.pick("%", " 0_:%"));
             case 0 -> "year(%s) %s %d".formatted(value, operator, 2023 + dice.below(3));
             case 1 -> "%s BETWEEN %s AND %s".formatted(value, constant(), constant());
             case 2 -> "%s %s %s".formatted(constant(), operator, value);
@@ -132,6 +279,11 @@ class ShiftedTimePropertyTest {
                                     dice.pick("2 hours", "1 day"));
             default -> "%s %s %s".formatted(value, operator, constant());
         };
+    }
+
+    private String moment() {
+        var time = Instant.parse(dice.pick(DAYS) + "T00:00:00Z");
+        return "TIMESTAMP '%s'".formatted(time.plusSeconds(1_800L * (dice.below(96) - 48)));
     }
 
     private String constant() {

@@ -2,6 +2,8 @@ package terrane.core.scan;
 
 import terrane.core.table.Column;
 import terrane.core.table.TableSchema;
+import terrane.core.time.CalendarSpans;
+import terrane.core.time.Spans;
 
 import java.util.List;
 import java.util.Optional;
@@ -90,6 +92,13 @@ public record PieceRequest(
         return allParts().anyMatch(RowExpr.MathCall.class::isInstance);
     }
 
+    public boolean readsCalendar() {
+        return allParts().anyMatch(RowExpr.Calendar.class::isInstance)
+                || windows.flatMap(Windows::buckets)
+                        .filter(each -> each.spans() instanceof CalendarSpans)
+                        .isPresent();
+    }
+
     public boolean hasDraws() {
         return allParts().anyMatch(RowExpr.Draw.class::isInstance);
     }
@@ -106,8 +115,11 @@ public record PieceRequest(
     /// Whether a series has one group of a few values, however many its rows are.
     public boolean hasOnlySeriesGroups(TableSchema schema) {
         var tags = schema.tags().stream().map(Column::id).toList();
-        if (shape instanceof Shape.TopOfGroups(var columnIds, var spans, var top, _)) {
-            return spans.isEmpty() && top.count() <= 2 && tags.containsAll(columnIds);
+        if (shape instanceof Shape.TopOfGroups(var columnIds, var spans, var top, _, var period)) {
+            return spans.isEmpty()
+                    && period.isEmpty()
+                    && top.count() <= 2
+                    && tags.containsAll(columnIds);
         }
         return shape instanceof Shape.Grouped(var keys, var spans, _)
                 && spans.isEmpty()
@@ -138,6 +150,13 @@ public record PieceRequest(
         return read.contains(time.columnId()) && windows.isEmpty() && !hasSketches()
                 ? schema.tags().stream().filter(tag -> read.contains(tag.id())).toList()
                 : List.of();
+    }
+
+    public boolean hasPeriodGroups() {
+        return (shape instanceof Shape.TopOfGroups each
+                        && each.computed().stream().anyMatch(RowExpr.Period.class::isInstance))
+                || (shape instanceof Shape.Grouped grouped
+                        && grouped.keys().stream().anyMatch(RowExpr.Period.class::isInstance));
     }
 
     public boolean hasBuckets() {
@@ -223,12 +242,27 @@ public record PieceRequest(
         ///   group
         /// @param spans a group lies within one of them. From format level 11 on
         /// @param labels have one value in a group, as the tags do. From format level 12 on
+        /// @param computed periods, or fields of a calendar, that have one value in a group. From
+        ///   format level 20 on
         record TopOfGroups(
-                List<Integer> columnIds, Optional<TimeSpans> spans, Top top, List<String> labels)
+                List<Integer> columnIds,
+                Optional<TimeSpans> spans,
+                Top top,
+                List<String> labels,
+                List<RowExpr> computed)
                 implements Shape {
             public TopOfGroups {
                 columnIds = List.copyOf(columnIds);
                 labels = List.copyOf(labels);
+                computed = List.copyOf(computed);
+            }
+
+            public TopOfGroups(
+                    List<Integer> columnIds,
+                    Optional<TimeSpans> spans,
+                    Top top,
+                    List<String> labels) {
+                this(columnIds, spans, top, labels, List.of());
             }
 
             public TopOfGroups(List<Integer> columnIds, Optional<TimeSpans> spans, Top top) {
@@ -239,11 +273,17 @@ public record PieceRequest(
                 this(columnIds, Optional.empty(), top);
             }
 
-            /// The columns and the labels.
+            public TopOfGroups withComputed(List<RowExpr> other) {
+                return new TopOfGroups(columnIds, spans, top, labels, other);
+            }
+
+            /// The columns, the labels and the computed keys.
             public Stream<RowExpr> keys() {
-                return Stream.concat(
-                        columnIds.stream().map(RowExpr.Stored::new),
-                        labels.stream().map(RowExpr.Label::new));
+                Stream<RowExpr> stored =
+                        Stream.concat(
+                                columnIds.stream().map(RowExpr.Stored::new),
+                                labels.stream().map(RowExpr.Label::new));
+                return Stream.concat(stored, computed.stream());
             }
         }
 
@@ -264,8 +304,9 @@ public record PieceRequest(
     ///
     /// @param phase a time at which a span begins, from 0 to before `length`
     /// @param since each earlier time is a span of its own
-    public record TimeSpans(long length, long phase, long since) {
+    public record TimeSpans(long length, long phase, long since) implements Spans {
         /// A number that only the times of one span have.
+        @Override
         public long of(long time) {
             long age = age(time);
             return time < since
@@ -273,7 +314,7 @@ public record PieceRequest(
                     : Long.compareUnsigned(time - since, age) < 0 ? since : time - age;
         }
 
-        /// The last time of a time's span.
+        @Override
         public long last(long time) {
             long rest = length - 1 - age(time);
             return time < since ? time : Math.min(time, Long.MAX_VALUE - rest) + rest;
@@ -396,8 +437,9 @@ public record PieceRequest(
                                                             p.reduction(), all.apply(p.operands())))
                                             .toList());
                     case Shape.Top top -> top.with(values);
-                    case Shape.TopOfGroups(var columnIds, var spans, var top, var labels) ->
-                            new Shape.TopOfGroups(columnIds, spans, top.with(values), labels);
+                    case Shape.TopOfGroups(var ids, var spans, var top, var labels, var computed) ->
+                            new Shape.TopOfGroups(
+                                    ids, spans, top.with(values), labels, all.apply(computed));
                     case Shape.Filtered filtered -> filtered;
                 };
         var given =

@@ -2,6 +2,8 @@ package terrane.core.scan;
 
 import terrane.core.cardinality.SeriesHash;
 import terrane.core.table.MetricTables;
+import terrane.core.time.CalendarField;
+import terrane.core.time.CalendarZone;
 
 import java.util.List;
 import java.util.stream.Stream;
@@ -136,6 +138,28 @@ public sealed interface RowExpr {
         }
     }
 
+    /// The number of the period in which the time of a row lies; null if its keys have none. From
+    /// format level 20 on.
+    ///
+    /// @param keys as those of a [Lookup]
+    /// @param timeId of the time index
+    record Period(List<RowExpr> keys, int timeId, Periods periods) implements RowExpr {
+        public Period {
+            keys = List.copyOf(keys);
+        }
+
+        /// The filter that leaves out the times before the first bound, and each second period.
+        public RowExpr isOdd() {
+            var parity = Operation.REMAINDER.of(this, new WholeValue(2));
+            return Operation.EQUAL.of(parity, new WholeValue(1));
+        }
+    }
+
+    /// What the clocks or calendars of a zone show at a time. A year before 1 or behind 99,999 ends
+    /// the scan. From format level 20 on.
+    record Calendar(CalendarField field, RowExpr time, long unitsPerSecond, CalendarZone zone)
+            implements RowExpr {}
+
     /// An integer of a type that holds less than 64 bits. A value beyond them ends the scan.
     record Narrowed(RowExpr value, long least, long most) implements RowExpr {}
 
@@ -177,6 +201,10 @@ public sealed interface RowExpr {
                     case Call(var _, var operands) -> operands.stream().flatMap(RowExpr::parts);
                     case MathCall call -> call.operands().stream().flatMap(RowExpr::parts);
                     case Lookup lookup -> lookup.keys().stream().flatMap(RowExpr::parts);
+                    case Period(var keys, int timeId, _) ->
+                            Stream.concat(keys.stream(), Stream.of(new Stored(timeId)))
+                                    .flatMap(RowExpr::parts);
+                    case Calendar calendar -> calendar.time().parts();
                     case Draw(int timeId) -> new Stored(timeId).parts();
                     case Narrowed(var value, long _, long _) -> value.parts();
                     case LabelTest test -> test.label().parts();
@@ -191,6 +219,10 @@ public sealed interface RowExpr {
                             Stream.<RowExpr>empty();
                 };
         return Stream.concat(Stream.of(this), inner);
+    }
+
+    default boolean readsCalendar() {
+        return parts().anyMatch(Calendar.class::isInstance);
     }
 
     /// The columns that it reads.
@@ -221,10 +253,13 @@ public sealed interface RowExpr {
             case MathCall(var function, var operands) ->
                     new MathCall(
                             function, operands.stream().map(each -> each.with(values)).toList());
+            case Calendar(var field, var time, long unitsPerSecond, var zone) ->
+                    new Calendar(field, time.with(values), unitsPerSecond, zone);
             case Given(int index) -> values.get(index);
             case TextTest _,
                     Draw _,
                     Lookup _,
+                    Period _,
                     TextLength _,
                     LabelTest _,
                     Stored _,

@@ -43,6 +43,16 @@ public record TimeRange(long from, long to) {
         return union;
     }
 
+    /// As [#union], with one range for those that follow each other without a gap.
+    public static List<TimeRange> joined(List<TimeRange> ranges) {
+        var joined = new ArrayList<TimeRange>();
+        for (var range : union(ranges)) {
+            boolean follows = !joined.isEmpty() && joined.getLast().to + 1 == range.from;
+            joined.add(follows ? new TimeRange(joined.removeLast().from, range.to) : range);
+        }
+        return joined;
+    }
+
     /// Which part of these times lies in a range that overlaps them, from 0 to 1.
     public double shareIn(TimeRange other) {
         double common = (double) Math.min(to, other.to) - Math.max(from, other.from);

@@ -13,6 +13,7 @@ import terrane.query.promql.Fragment;
 import terrane.query.promql.FragmentCodec;
 import terrane.wire.message.RegionRequest;
 
+import java.util.ArrayList;
 import java.util.Optional;
 
 /// The beginning of every read of a region: a view of its data, and a request without the rows that
@@ -43,7 +44,37 @@ public record RegionRead<R>(RegionReplica replica, RegionData.View view, R reque
             RegionReplica replica, RegionData.View view, RegionRequest.DirectQuery query) {
         var widened =
                 query instanceof RegionRequest.Evaluate evaluate ? widen(evaluate, view) : query;
-        return new RegionRead<>(replica, view, narrow(widened, view, oldestTime(replica, view)));
+        var narrow = narrow(widened, view, oldestTime(replica, view));
+        return narrow instanceof RegionRequest.Compute compute
+                ? withPassingTimes(replica, view, compute)
+                : new RegionRead<>(replica, view, narrow);
+    }
+
+    /// Leaves out the files in which no row can pass the filters of any piece.
+    private static RegionRead<RegionRequest.DirectQuery> withPassingTimes(
+            RegionReplica replica, RegionData.View view, RegionRequest.Compute compute) {
+        int timeId = view.schema().timeIndex().id();
+        var passing =
+                compute.pieces().stream()
+                        .map(each -> PassingTimes.of(each, timeId, view::times))
+                        .toList();
+        var pieces = new ArrayList<>(compute.pieces());
+        boolean isNarrower = false;
+        for (int i = 0; i < pieces.size(); i++) {
+            if (!passing.get(i).isAll(pieces.get(i).rows().times())) {
+                pieces.set(i, passing.get(i).narrow(pieces.get(i), timeId, view.times()));
+                isNarrower = true;
+            }
+        }
+        if (!isNarrower) {
+            return new RegionRead<>(replica, view, compute);
+        }
+        return new RegionRead<>(
+                replica,
+                view.withFiles(
+                        file -> passing.stream().anyMatch(times -> times.overlaps(file.times()))),
+                new RegionRequest.Compute(
+                        compute.region(), compute.epoch(), compute.leader(), pieces));
     }
 
     /// A function over thinned times needs the samples around its windows too.

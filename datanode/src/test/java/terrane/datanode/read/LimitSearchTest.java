@@ -104,11 +104,11 @@ class LimitSearchTest {
         return parts;
     }
 
-    /// The times of the rows of a piece whose filter passes those before 28.
+    /// The times of the rows of a piece whose filter passes those before 28, and names no range.
     private List<Long> piece(PieceRequest.Shape shape, long limit, int files) throws Exception {
         int timeId = 1;
-        var filter =
-                RowExpr.Operation.LESS.of(new RowExpr.Stored(timeId), new RowExpr.WholeValue(28));
+        var size = RowExpr.Operation.ABS.of(new RowExpr.Stored(timeId));
+        var filter = RowExpr.Operation.LESS.of(size, new RowExpr.WholeValue(28));
         var piece =
                 new PieceRequest(
                         new ScanRequest(List.of(timeId), TimeRange.ALL, List.of(), limit),

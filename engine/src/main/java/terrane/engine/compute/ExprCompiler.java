@@ -14,6 +14,7 @@ import terrane.core.scan.RowExpr.Operation;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.core.table.MetricTables;
+import terrane.core.time.CalendarCursor;
 import terrane.engine.flat.FlatRequest;
 import terrane.engine.flat.SpanNumbers;
 import terrane.engine.group.LookupTable;
@@ -163,6 +164,8 @@ final class ExprCompiler {
             case RowExpr.Call call -> shared(call, () -> call(call));
             case RowExpr.MathCall call -> shared(call, () -> call(call));
             case RowExpr.Lookup lookup -> shared(lookup, () -> lookUp(lookup));
+            case RowExpr.Period period -> shared(period, () -> period(period));
+            case RowExpr.Calendar calendar -> shared(calendar, () -> calendar(calendar));
             case RowExpr.Draw _ -> {
                 var random = new SplittableRandom(Randomness.system().nextLong());
                 var out = new RowVector(true);
@@ -283,22 +286,56 @@ final class ExprCompiler {
     }
 
     private CompiledExpr lookUp(RowExpr.Lookup lookup) {
-        var keys = lookup.keys().stream().map(this::hashed).toList();
-        check(
-                keys.stream().noneMatch(CompiledExpr::isReal)
-                        && lookup.hashes().size() == lookup.values().size(),
-                lookup.keys());
+        var keys = hashed(lookup.keys());
+        check(lookup.hashes().size() == lookup.values().size(), lookup.keys());
         var table = new LookupTable(lookup);
-        var ofBlock = new RowVector[keys.size()];
         var out = new RowVector(lookup.isReal());
         return new CompiledExpr(
                 lookup.isReal(),
-                block -> {
-                    for (int i = 0; i < ofBlock.length; i++) {
-                        ofBlock[i] = keys.get(i).of(block);
-                    }
-                    return WholeLoops.lookUp(table, ofBlock, out, block.count());
-                });
+                block -> WholeLoops.lookUp(table, keys.of(block), out, block.count()));
+    }
+
+    private CompiledExpr period(RowExpr.Period period) {
+        var keys = hashed(period.keys());
+        var times = compile(new RowExpr.Stored(period.timeId()));
+        check(!times.isReal(), period);
+        var out = new RowVector(false);
+        return new CompiledExpr(
+                false,
+                block ->
+                        WholeLoops.periods(
+                                period.periods(),
+                                keys.of(block),
+                                times.of(block),
+                                out,
+                                block.count()));
+    }
+
+    private CompiledExpr calendar(RowExpr.Calendar calendar) {
+        var times = compile(calendar.time());
+        long unitsPerSecond = calendar.unitsPerSecond();
+        check(!times.isReal() && unitsPerSecond > 0, calendar);
+        var cursor =
+                new CalendarCursor(calendar.field(), unitsPerSecond, calendar.zone().resolve());
+        var out = new RowVector(false);
+        return new CompiledExpr(
+                false, block -> WholeLoops.read(cursor, times.of(block), out, block));
+    }
+
+    private interface Keys {
+        RowVector[] of(RowBlock block) throws IOException;
+    }
+
+    private Keys hashed(List<RowExpr> keys) {
+        var compiled = keys.stream().map(this::hashed).toList();
+        check(compiled.stream().noneMatch(CompiledExpr::isReal), keys);
+        var ofBlock = new RowVector[keys.size()];
+        return block -> {
+            for (int i = 0; i < ofBlock.length; i++) {
+                ofBlock[i] = compiled.get(i).of(block);
+            }
+            return ofBlock;
+        };
     }
 
     private CompiledExpr call(RowExpr.MathCall call) {

@@ -19,8 +19,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
-/// Keeps the first row and the partial aggregates of each group. Groups by tags and spans of time
-/// are stretches of a block, which are reduced at once. Only other keys need a look at each row.
+/// Keeps the first row and the partial aggregates of each group. Groups by tags, spans of time and
+/// runs are stretches of a block, which are reduced at once. Only other keys need a look at each
+/// row.
 final class GroupOutput implements PieceOutput {
     /// If the spans of a block are shorter on average, its rows are grouped one by one.
     private static final int STRETCH_ROWS_MIN = 24;
@@ -76,6 +77,9 @@ final class GroupOutput implements PieceOutput {
 
     private final KeyTable lines = new KeyTable(2);
     private final GroupCache recentLines = new GroupCache();
+
+    /// Whether the next two are those of the block at hand.
+    private boolean isPacked;
 
     /// Of the block; null if its keys do not fit into one integer.
     private long @Nullable [] packed;
@@ -157,10 +161,7 @@ final class GroupOutput implements PieceOutput {
         for (int i = 0; i < values.length; i++) {
             values[i] = rowKeys.get(i).of(block);
         }
-        if (values.length > 0) {
-            packed = packedKeys.of(values, block.count());
-            complete = packedKeys.validity(values, block.count());
-        }
+        isPacked = false;
         var stretches = block.stretches();
         if (stretches == null) {
             addSeries(block, passed, 0, block.count());
@@ -219,10 +220,20 @@ final class GroupOutput implements PieceOutput {
 
     private void addSpan(RowBlock block, @Nullable RowVector passed, int from, int to)
             throws IOException {
-        if (values.length == 0) {
-            addStretch(block, passed, from, to);
-        } else {
-            addRows(block, passed, from, to, null);
+        for (var vector : values) {
+            if (!vector.isConstant() && vector.runs() == null) {
+                addRows(block, passed, from, to, null);
+                return;
+            }
+        }
+        for (int row = from; row < to; ) {
+            int end = to;
+            for (var vector : values) {
+                var runs = vector.runs();
+                end = runs == null ? end : Math.min(end, runs.end(runs.at(row)));
+            }
+            addStretch(block, passed, row, end);
+            row = end;
         }
     }
 
@@ -244,7 +255,8 @@ final class GroupOutput implements PieceOutput {
             throws IOException {
         int first = passed == null ? from : passed.firstTrue(from, to);
         if (first < to) {
-            int group = groupOfStretch(block, first);
+            int group =
+                    values.length == 0 ? groupOfStretch(block, first) : groupOfRow(block, first);
             for (var partial : partials) {
                 partial.addStretch(group, first, to);
             }
@@ -259,6 +271,11 @@ final class GroupOutput implements PieceOutput {
             int to,
             long @Nullable [] rowTimes)
             throws IOException {
+        if (values.length > 0 && !isPacked) {
+            packed = packedKeys.of(values, block.count());
+            complete = packedKeys.validity(values, block.count());
+            isPacked = true;
+        }
         long[] passed = condition == null ? null : condition.longs();
         int count = 0;
         for (int row = from; row < to; row++) {

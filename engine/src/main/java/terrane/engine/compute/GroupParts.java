@@ -41,9 +41,35 @@ final class GroupParts {
                 new int[values.length == 1 && !fields.getFirst().isReal() ? SMALL_VALUES : 0];
     }
 
-    /// If not, all rows between two moves have one part.
     boolean hasFields() {
         return values.length > 0;
+    }
+
+    /// Whether all rows until the next move have one part.
+    boolean isOne() {
+        for (var vector : values) {
+            if (!vector.isConstant()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /// The first row behind one that has other values, or else `to`.
+    int endOfRun(int from, int to) {
+        int end = to;
+        for (var vector : values) {
+            if (vector.isReal() || vector.validity() != null) {
+                return from + 1;
+            }
+            long[] all = vector.longs();
+            int row = from + 1;
+            while (row < end && all[row] == all[from]) {
+                row++;
+            }
+            end = row;
+        }
+        return end;
     }
 
     void moveTo(RowBlock block, int group, long span) throws IOException {

@@ -2,6 +2,7 @@ package terrane.engine.compute;
 
 import org.jspecify.annotations.Nullable;
 
+import terrane.engine.group.Runs;
 import terrane.engine.group.SeriesStretches;
 import terrane.engine.group.Sums;
 import terrane.engine.mask.Masks;
@@ -37,6 +38,8 @@ final class RowVector {
     private int firstRow;
     private final long[] ownTruths = new long[ValuePage.maskWords(RowBlock.ROWS_MAX)];
     private boolean hasTruths;
+    private final Runs ownRuns = new Runs();
+    private boolean hasRuns;
 
     /// In how many rows a condition is true; negative if nobody has counted.
     private int trueCount = -1;
@@ -52,6 +55,7 @@ final class RowVector {
         CONSTANT,
         VALUES,
         TIMES,
+        RUNS,
         TRUTHS
     }
 
@@ -119,6 +123,11 @@ final class RowVector {
         return hasTruths ? ownTruths : null;
     }
 
+    /// Null unless its integers were computed as runs. Then it has no nulls.
+    @Nullable Runs runs() {
+        return hasRuns ? ownRuns : null;
+    }
+
     /// In how many of some rows this condition is true.
     int countTrue(int from, int to) {
         if (trueCount >= 0 && to - from == count) {
@@ -159,6 +168,9 @@ final class RowVector {
         if (pending == Pending.CONSTANT) {
             return constant;
         }
+        if (pending == Pending.RUNS) {
+            return ownRuns.value(ownRuns.at(row));
+        }
         if (pending == Pending.TIMES) {
             return Objects.requireNonNull(times).time(firstRow + row);
         }
@@ -175,6 +187,8 @@ final class RowVector {
             fillConstant();
         } else if (pending == Pending.TIMES) {
             Objects.requireNonNull(times).read(firstRow, firstRow + count, longs);
+        } else if (pending == Pending.RUNS) {
+            ownRuns.spread(longs);
         } else if (pending == Pending.TRUTHS) {
             Masks.spread(ownTruths, longs, count);
         } else if (isReal) {
@@ -205,6 +219,7 @@ final class RowVector {
         page = null;
         times = null;
         hasTruths = false;
+        hasRuns = false;
         trueCount = -1;
         pending = Pending.NOTHING;
         constantCount = 0;
@@ -283,6 +298,26 @@ final class RowVector {
         begin(rows, values.time(row), values.time(row + rows - 1)).pending = Pending.TIMES;
         times = values;
         firstRow = row;
+        return this;
+    }
+
+    /// Those for [#ofRuns], empty.
+    Runs ownRuns() {
+        ownRuns.clear();
+        return ownRuns;
+    }
+
+    /// Becomes the runs that the caller has added.
+    RowVector ofRuns(int rows) {
+        if (ownRuns.count() == 1) {
+            return constant(rows, ownRuns.value(0));
+        }
+        begin(rows, Long.MAX_VALUE, Long.MIN_VALUE).pending = Pending.RUNS;
+        hasRuns = true;
+        for (int run = 0; run < ownRuns.count(); run++) {
+            least = Math.min(least, ownRuns.value(run));
+            most = Math.max(most, ownRuns.value(run));
+        }
         return this;
     }
 

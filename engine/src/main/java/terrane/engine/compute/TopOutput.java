@@ -62,6 +62,9 @@ final class TopOutput implements PieceOutput {
     /// Whether a series may have rows in several groups.
     private final boolean hasParts;
 
+    /// Whether neighbouring rows mostly are of one group, as those of a period or day are.
+    private final boolean hasRuns;
+
     /// Null if a group has all times of its series.
     private final PieceRequest.@Nullable TimeSpans spans;
 
@@ -160,6 +163,9 @@ final class TopOutput implements PieceOutput {
                         groupsMax);
         this.parts = new GroupParts(compiler.rowKeys(grouped.keys(), grouped.spans()), groupsMax);
         this.hasParts = grouped.spans().isPresent() || parts.hasFields();
+        this.hasRuns =
+                !grouped.computed().isEmpty()
+                        && grouped.withComputed(List.of()).keys().allMatch(compiler::readsOnlyTags);
         this.spans = compiler.stretches(grouped.spans()).orElse(null);
         ExprCompiler.check(spans == null || spans.length() > 0, grouped);
         this.keys = shape.keys().stream().map(key -> key(key, compiler)).toList();
@@ -303,15 +309,27 @@ final class TopOutput implements PieceOutput {
             if (hasParts) {
                 parts.moveTo(block, tagGroup, spans == null ? 0 : spans.of(block.time(from)));
             }
-            if (parts.hasFields()) {
-                addEach(block, condition, from, to);
-            } else {
+            if (parts.isOne()) {
                 moveTo(hasParts ? parts.of(from) : tagGroup);
                 add(block, condition, from, to);
+            } else if (hasRuns) {
+                addRuns(block, condition, from, to);
+            } else {
+                addEach(block, condition, from, to);
             }
             from = to;
         }
         collect(block);
+    }
+
+    private void addRuns(RowBlock block, @Nullable RowVector condition, int from, int to)
+            throws IOException {
+        for (int row = from; row < to; ) {
+            int end = parts.endOfRun(row, to);
+            moveTo(parts.of(row));
+            add(block, condition, row, end);
+            row = end;
+        }
     }
 
     /// Offers each of some rows to its own group.

@@ -1,10 +1,17 @@
 package terrane.engine.compute;
 
+import org.jspecify.annotations.Nullable;
+
+import terrane.core.scan.Periods;
 import terrane.core.scan.RowExpr;
 import terrane.core.scan.RowExpr.Operation;
+import terrane.core.time.CalendarCursor;
 import terrane.engine.group.LookupTable;
+import terrane.engine.group.Runs;
 import terrane.engine.page.ValuePage;
 import terrane.engine.text.TextFunction;
+
+import java.io.IOException;
 
 /// Arithmetic over vectors of integers. Where their bounds rule an overflow out, the loops have no
 /// branch, and the JVM computes several rows with one instruction.
@@ -17,6 +24,9 @@ final class WholeLoops {
 
     /// The quotient of smaller numbers is never rounded to an integer that it is not.
     private static final long EXACT = 1L << 52;
+
+    /// A search for the end of a run takes as long as to test so many rows.
+    private static final int RUN_ROWS_MIN = 24;
 
     private WholeLoops() {}
 
@@ -54,6 +64,10 @@ final class WholeLoops {
     static RowVector combine(
             Operation operation, RowVector left, RowVector right, RowVector out, RowBlock block) {
         int count = block.count();
+        var few = withConstant(operation, left, right, out, count);
+        if (few != null) {
+            return few;
+        }
         long[] a = left.longs();
         long[] b = right.longs();
         if (operation == Operation.ADD && canSubtract(left, right)) {
@@ -75,6 +89,9 @@ final class WholeLoops {
                 && isWithin(right, ROOT)) {
             long bound = magnitude(left) * magnitude(right);
             multiply(a, b, out.begin(count, -bound, bound).longs(), count);
+        } else if (operation == Operation.MULTIPLY && canScale(left, right)) {
+            long by = right.least();
+            multiply(a, b, out.begin(count, left.least() * by, left.most() * by).longs(), count);
         } else if (operation == Operation.DIVIDE && canDivide(left, right)) {
             long least = Math.min(0, left.least() / right.least());
             divide(
@@ -95,6 +112,56 @@ final class WholeLoops {
             return checked(operation, a, b, out.begin(count).nullWhere(left, right), block);
         }
         return out.nullWhere(left, right);
+    }
+
+    /// Computes one result, or one for each run. A block mostly lies within one day or bucket, and
+    /// then its times are not read.
+    ///
+    /// @return null if each row needs its own
+    private static @Nullable RowVector withConstant(
+            Operation operation, RowVector left, RowVector right, RowVector out, int count) {
+        boolean cannotFail =
+                right.isConstant()
+                        && switch (operation) {
+                            case MULTIPLY -> canScale(left, right);
+                            case DIVIDE, REMAINDER -> right.least() > 0;
+                            default -> canSubtract(left, right);
+                        };
+        if (!cannotFail || left.validity() != null) {
+            return null;
+        }
+        long by = right.least();
+        if (left.isConstant()
+                || (operation == Operation.DIVIDE && left.least() / by == left.most() / by)) {
+            return out.constant(count, apply(operation, left.least(), by));
+        }
+        var runs = left.runs();
+        if (runs == null) {
+            return null;
+        }
+        var results = out.ownRuns();
+        for (int run = 0; run < runs.count(); run++) {
+            results.add(runs.end(run), apply(operation, runs.value(run), by));
+        }
+        return out.ofRuns(count);
+    }
+
+    private static long apply(Operation operation, long a, long b) {
+        return switch (operation) {
+            case ADD -> a + b;
+            case SUBTRACT -> a - b;
+            case MULTIPLY -> a * b;
+            case DIVIDE -> a / b;
+            case REMAINDER -> a % b;
+            default -> throw new IllegalArgumentException(operation.name());
+        };
+    }
+
+    /// Whether the factor is one positive number, and all products fit.
+    private static boolean canScale(RowVector values, RowVector factor) {
+        return factor.isConstant()
+                && factor.least() > 0
+                && isWithin(values, Long.MAX_VALUE / factor.least());
     }
 
     private static boolean canDivide(RowVector left, RowVector right) {
@@ -200,11 +267,7 @@ final class WholeLoops {
 
     /// Finds the value of each row's keys, or once for a block whose keys are constant.
     static RowVector lookUp(LookupTable table, RowVector[] keys, RowVector out, int count) {
-        boolean isConstant = true;
-        for (var key : keys) {
-            isConstant &= key.isConstant();
-        }
-        if (isConstant) {
+        if (areConstant(keys)) {
             int entry = table.find(hash(keys, 0));
             return entry < 0 ? out.nulls(count) : out.constant(count, table.bits(entry));
         }
@@ -220,6 +283,98 @@ final class WholeLoops {
             }
         }
         return out.isReal() ? out : out.measure();
+    }
+
+    /// Finds the period of each row, or once for a block that lies within one.
+    static RowVector periods(
+            Periods periods, RowVector[] keys, RowVector times, RowVector out, int count) {
+        if (areConstant(keys)) {
+            long[] bounds = periods.bounds(hash(keys, 0));
+            return bounds == null ? out.nulls(count) : periods(bounds, times, out, count);
+        }
+        long[] values = times.longs();
+        long[] validity = out.begin(count).ownValidity();
+        for (int row = 0; row < count; row++) {
+            long[] bounds = periods.bounds(hash(keys, row));
+            validity[row] = bounds == null ? 0 : 1;
+            out.longs()[row] = bounds == null ? 0 : Periods.number(bounds, values[row]);
+        }
+        return out.measure();
+    }
+
+    private static RowVector periods(long[] bounds, RowVector times, RowVector out, int count) {
+        int first = Periods.number(bounds, times.least());
+        int last = Periods.number(bounds, times.most());
+        if (first == last) {
+            return out.constant(count, first);
+        }
+        long[] values = times.longs();
+        long[] into = out.begin(count, first, last).longs();
+        int period = first;
+        for (int row = 0; row < count; row++) {
+            long time = values[row];
+            if ((period < bounds.length && time >= bounds[period])
+                    || (period > 0 && time < bounds[period - 1])) {
+                period = Periods.number(bounds, time);
+            }
+            into[row] = period;
+        }
+        return out;
+    }
+
+    /// Reads the calendar at each time, or once for a block whose times have one value.
+    static RowVector read(CalendarCursor cursor, RowVector times, RowVector out, RowBlock block)
+            throws IOException {
+        int count = block.count();
+        if ((cursor.covers(times.least()) || cursor.moveTo(times.least()))
+                && cursor.covers(times.most())) {
+            return out.constant(count, cursor.value()).nullWhere(times, times);
+        }
+        if (times.isAscending() && readRuns(cursor, out.ownRuns(), block)) {
+            return out.ofRuns(count);
+        }
+        long[] from = times.longs();
+        long[] into = out.begin(count).longs();
+        for (int i = 0; i < count; i++) {
+            if (cursor.covers(from[i]) || times.isNull(i) || cursor.moveTo(from[i])) {
+                into[i] = cursor.value();
+            } else {
+                into[i] = block.fail(i);
+            }
+        }
+        return out.measure().nullWhere(times, times);
+    }
+
+    /// Searches for the ends of the runs among the times of each series.
+    ///
+    /// @return false if they are short, or a time has no value
+    private static boolean readRuns(CalendarCursor cursor, Runs runs, RowBlock block)
+            throws IOException {
+        var stretches = block.stretches();
+        int seriesCount = stretches == null ? 1 : stretches.count();
+        int searches = 0;
+        for (int i = 0; i < seriesCount; i++) {
+            int row = stretches == null ? 0 : stretches.from(i);
+            int to = stretches == null ? block.count() : stretches.to(i);
+            while (row < to) {
+                long time = block.time(row);
+                if (++searches > 4 + row / RUN_ROWS_MIN
+                        || !(cursor.covers(time) || cursor.moveTo(time))) {
+                    return false;
+                }
+                row = block.firstAfter(row, to, cursor.last());
+                runs.add(row, cursor.value());
+            }
+        }
+        return true;
+    }
+
+    private static boolean areConstant(RowVector[] keys) {
+        boolean areConstant = true;
+        for (var key : keys) {
+            areConstant &= key.isConstant();
+        }
+        return areConstant;
     }
 
     private static long hash(RowVector[] keys, int row) {

@@ -119,6 +119,21 @@ public final class RegionData implements AutoCloseable {
                     .map(own -> new Predicate.InShare(schema.tags().getFirst().id(), own));
         }
 
+        /// Cover the times of all rows.
+        public List<TimeRange> times() {
+            return Stream.concat(
+                            files.stream().map(Manifest.DataFile::times),
+                            memtables.stream().map(MemtableSnapshot::times))
+                    .filter(times -> !times.isEmpty())
+                    .toList();
+        }
+
+        /// For a read that needs only some files.
+        public View withFiles(java.util.function.Predicate<Manifest.DataFile> isNeeded) {
+            var kept = files.stream().filter(isNeeded).toList();
+            return new View(schema, kept, memtables, deleted, applied, share, hasForeignRows);
+        }
+
         /// Without the unflushed records from an offset on.
         private View below(WalOffset end) {
             var kept = new ArrayList<MemtableSnapshot>();

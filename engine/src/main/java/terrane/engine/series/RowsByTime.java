@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
-import java.util.stream.IntStream;
 
 /// Reads rows in order of time: sorts those of one slice after the other, and ends when it has as
 /// many as are wanted.
@@ -218,18 +217,17 @@ public final class RowsByTime {
         }
     }
 
-    /// Sorts the rows and keeps as many as are wanted.
+    /// Sorts the rows and keeps as many as are wanted. Those of one time stay in their order in
+    /// both directions, so that pages with different offsets fit together.
     ///
     /// @return the times of rows that could still come before the last of them
     private TimeRange keepFirst(RowCollector rows, TimeRange wanted) {
         int count = rows.count();
         long[] times = times(rows);
-        int[] order = TimeRadixSort.order(times, count);
+        long[] ranks =
+                isDescending ? Arrays.stream(times, 0, count).map(time -> ~time).toArray() : times;
         int kept = (int) Math.min(left, count);
-        int[] first =
-                IntStream.range(0, kept)
-                        .map(i -> order[isDescending ? count - 1 - i : i])
-                        .toArray();
+        int[] first = Arrays.copyOf(TimeRadixSort.order(ranks, count), kept);
         long last = kept == 0 ? 0 : times[first[kept - 1]];
         rows.keep(first);
         if (kept < left) {

@@ -35,6 +35,8 @@ public record ExprRanges(TableSchema schema, RowGroup group) {
                     RowExpr.MathCall _,
                     RowExpr.Draw _,
                     RowExpr.Lookup _,
+                    RowExpr.Period _,
+                    RowExpr.Calendar _,
                     RowExpr.Label _,
                     RowExpr.LabelTest _,
                     RowExpr.Given _ ->

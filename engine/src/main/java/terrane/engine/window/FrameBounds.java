@@ -1,7 +1,10 @@
 package terrane.engine.window;
 
+import terrane.core.ErrorCode;
+import terrane.core.TerraneException;
 import terrane.core.scan.PieceRequest;
 import terrane.core.scan.Windows;
+import terrane.core.time.CalendarSpans;
 
 import java.util.Arrays;
 
@@ -34,11 +37,36 @@ record FrameBounds(int[] from, int[] to, int rowCount) {
                 starts[count++] = row;
             }
         }
-        starts[count] = times.length;
+        return between(starts, count, times.length);
+    }
+
+    /// As [#ofBuckets].
+    ///
+    /// @throws TerraneException.Rejected if the times of a span may lie apart
+    static FrameBounds ofCalendar(CalendarSpans spans, long[] times) {
+        var zone = spans.zone().resolve();
+        int[] starts = new int[times.length + 1];
+        int count = 0;
+        long last = Long.MIN_VALUE;
+        for (int row = 0; row < times.length; row++) {
+            if (times[row] > last || row == 0) {
+                var span = spans.at(times[row], zone);
+                if (!span.isExact()) {
+                    throw TerraneException.rejected(
+                            ErrorCode.UNSUPPORTED, "a day begins twice, or lies too far from 1970");
+                }
+                last = span.last();
+                starts[count++] = row;
+            }
+        }
+        return between(starts, count, times.length);
+    }
+
+    /// @param starts has room for one more
+    private static FrameBounds between(int[] starts, int count, int rowCount) {
+        starts[count] = rowCount;
         return new FrameBounds(
-                Arrays.copyOf(starts, count),
-                Arrays.copyOfRange(starts, 1, count + 1),
-                times.length);
+                Arrays.copyOf(starts, count), Arrays.copyOfRange(starts, 1, count + 1), rowCount);
     }
 
     /// The most rows of one frame.

@@ -5,11 +5,13 @@ import org.jspecify.annotations.Nullable;
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.rows.ColumnValues;
+import terrane.core.scan.PieceRequest;
 import terrane.core.scan.RowExpr;
 import terrane.core.scan.WindowBuckets;
 import terrane.core.scan.Windows;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
+import terrane.core.time.CalendarSpans;
 import terrane.engine.compute.RunExpr;
 import terrane.engine.memtable.SeriesTable;
 import terrane.engine.merge.TimeRadixSort;
@@ -143,6 +145,10 @@ final class PartitionRows {
     }
 
     private FrameBounds buckets() throws IOException {
+        var spans = layout.windows().buckets().orElseThrow().spans();
+        if (buckets == null && spans instanceof CalendarSpans calendar) {
+            buckets = FrameBounds.ofCalendar(calendar, times());
+        }
         if (buckets == null) {
             long[] times = times();
             long limit =
@@ -152,8 +158,7 @@ final class PartitionRows {
                 throw TerraneException.rejected(
                         ErrorCode.UNSUPPORTED, "a time lies too far from 1970 for buckets");
             }
-            buckets =
-                    FrameBounds.ofBuckets(layout.windows().buckets().orElseThrow().spans(), times);
+            buckets = FrameBounds.ofBuckets((PieceRequest.TimeSpans) spans, times);
         }
         return buckets;
     }

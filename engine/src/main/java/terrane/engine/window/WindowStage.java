@@ -11,6 +11,8 @@ import terrane.core.scan.Windows;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.core.tags.SeriesKeys;
+import terrane.core.time.CalendarSpans;
+import terrane.core.time.Spans;
 import terrane.engine.compute.PieceWorker;
 import terrane.engine.compute.RunExpr;
 import terrane.engine.index.LabelText;
@@ -133,13 +135,17 @@ public final class WindowStage {
         FrameAggregates.check(
                 windows.labels().isEmpty() || windows.tagIds().equals(Windows.SERIES_TAGS),
                 windows.labels());
-        windows.buckets()
-                .ifPresent(each ->
-                        FrameAggregates.check(
-                                each.spans().length() > 0 && each.spans().since() == Long.MIN_VALUE,
-                                each));
+        windows.buckets().ifPresent(each -> FrameAggregates.check(isValid(each.spans()), each));
         this.seriesKeys = new SeriesKeys(tagIds.size());
         this.partitionKeys = new SeriesKeys(windows.tagIds().size());
+    }
+
+    private static boolean isValid(Spans spans) {
+        return spans instanceof CalendarSpans(var start, long unitsPerSecond, _)
+                ? CalendarSpans.hasSpans(start) && unitsPerSecond > 0
+                : spans instanceof PieceRequest.TimeSpans(long length, long _, long since)
+                        && length > 0
+                        && since == Long.MIN_VALUE;
     }
 
     private boolean readsOnlyTags(RowExpr condition) {

@@ -133,7 +133,7 @@ class WindowSharesTest {
     private List<Row> partition(Row row, Windows windows) {
         var spans =
                 windows.buckets()
-                        .map(WindowBuckets::spans)
+                        .map(each -> (PieceRequest.TimeSpans) each.spans())
                         .orElse(new PieceRequest.TimeSpans(Long.MAX_VALUE, 0, 0));
         long first = row.time() - Math.floorMod(row.time() - spans.phase(), spans.length());
         return written.stream()

@@ -1,5 +1,6 @@
 package terrane.frontend.read;
 
+import terrane.core.LeaderHint;
 import terrane.core.scan.ScanRequest;
 import terrane.core.table.Table;
 import terrane.core.time.Clock;
@@ -9,6 +10,8 @@ import terrane.frontend.catalog.RpcClient;
 import terrane.query.execute.ChunkStream;
 import terrane.query.execute.TableSource;
 import terrane.query.plan.TableScan;
+import terrane.wire.Reply;
+import terrane.wire.message.RegionRequest.Scan;
 
 import java.time.Duration;
 import java.util.List;
@@ -41,12 +44,22 @@ public final class DistributedTableSource implements TableSource {
 
     @Override
     public ChunkStream scan(Table table, ScanRequest spec) {
-        long deadline = world.clock().nanosAfter(atMost);
         var scans =
                 RegionPart.of(table, spec).stream()
-                        .map(part -> new RemoteRegionScan(world, part, deadline, leaderWait))
+                        .map(part -> follow(part, DistributedTableSource::scanOf))
                         .toList();
         return new MergeScan(scans);
+    }
+
+    private static Scan scanOf(LeaderHint leader, ScanRequest rows) {
+        return new Scan(leader.region(), leader.epoch(), leader.leader().incarnation(), rows);
+    }
+
+    /// Asks whoever has the rows of one region when the first reply is wanted.
+    <R extends Reply> RemoteRegionScan<R> follow(
+            RegionPart part, RemoteRegionScan.Requests<R> requests) {
+        return new RemoteRegionScan<>(
+                world, part, requests, world.clock().nanosAfter(atMost), leaderWait);
     }
 
     /// Blocks until each region of some scans has had a leader, and fails as a scan would.

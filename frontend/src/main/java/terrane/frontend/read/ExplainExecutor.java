@@ -100,7 +100,7 @@ public final class ExplainExecutor {
         switch (plan) {
             case QueryPlan.Aggregates(var query, _) ->
                     addScan(query.table(), query.times(), query.predicates(), rows);
-            case QueryPlan.Rows(var query, _, _) ->
+            case QueryPlan.Rows(var query, _, _, _) ->
                     addScan(query.table(), query.times(), query.predicates(), rows);
             case QueryPlan.Pushdown(var query, _, _) -> addPieces(query, rows);
             case QueryPlan.Intervals(_, var limit) ->

@@ -73,7 +73,10 @@ record IntervalRunner(
             }
             var some = leaders.get();
             if (!some.isEmpty()) {
-                rows.run(new QueryPlan.Rows(query, some.size() > 1, some), atMost, sink);
+                rows.run(
+                        new QueryPlan.Rows(query, some.size() > 1, /* mayAskLate= */ false, some),
+                        atMost,
+                        sink);
             }
             return true;
         } catch (TerraneException.NotLeader e) {

@@ -3,6 +3,7 @@ package terrane.frontend.read;
 import terrane.core.time.Threads;
 import terrane.query.execute.Chunk;
 import terrane.query.execute.ChunkStream;
+import terrane.wire.message.RegionRequest.ScanChunk;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -30,12 +31,12 @@ final class MergeScan implements ChunkStream {
         record Ended() implements Word {}
     }
 
-    private final ConcurrentLinkedQueue<RemoteRegionScan> waiting;
+    private final ConcurrentLinkedQueue<RemoteRegionScan<ScanChunk>> waiting;
     private final BlockingQueue<Word> words = new ArrayBlockingQueue<>(AHEAD_MAX);
     private final List<Thread> fetchers = new ArrayList<>();
     private int running;
 
-    MergeScan(List<RemoteRegionScan> scans) {
+    MergeScan(List<RemoteRegionScan<ScanChunk>> scans) {
         waiting = new ConcurrentLinkedQueue<>(scans);
         running = Math.min(FETCHERS_MAX, scans.size());
         for (int i = 0; i < running; i++) {
@@ -64,7 +65,7 @@ final class MergeScan implements ChunkStream {
         }
     }
 
-    private void drain(RemoteRegionScan scan) throws InterruptedException {
+    private void drain(RemoteRegionScan<ScanChunk> scan) throws InterruptedException {
         try (scan) {
             var part = scan.next();
             while (part.isPresent()) {

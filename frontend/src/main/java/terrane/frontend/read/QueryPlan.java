@@ -6,6 +6,7 @@ import terrane.query.plan.AggregateQuery;
 import terrane.query.plan.CutSelect;
 import terrane.query.plan.RowQuery;
 import terrane.query.plan.SelectPlan;
+import terrane.query.plan.StatementTime;
 import terrane.query.sql.AnalyzedSelect;
 import terrane.query.sql.LimitPlanner;
 import terrane.query.sql.distribute.DistributedSelect;
@@ -34,6 +35,23 @@ sealed interface QueryPlan {
 
     Method method();
 
+    /// The plan with a constant for `now()`. One of several statements has it in their plans.
+    default QueryPlan at(StatementTime time) {
+        return switch (this) {
+            case Pushdown plan -> plan.with(plan.select().at(time));
+            case OnDatanode plan -> plan.partAt(time);
+            case Distributed(var select, var query, var parts) ->
+                    new Distributed(
+                            select.at(time),
+                            new DistributedSelect(
+                                    time.fill(query.datanodeSql()),
+                                    query.frontendSql().map(time::fill)),
+                            parts.stream().map(part -> part.partAt(time)).toList());
+            case OnFrontend(var select) -> new OnFrontend(select.at(time));
+            case Aggregates _, Rows _, Intervals _, ByKeyset _, Stages _ -> this;
+        };
+    }
+
     /// Each leader computes the groups of its region without DuckDB, and the frontend adds them up.
     record Aggregates(AggregateQuery query, List<LeaderHint> leaders) implements QueryPlan {
         @Override
@@ -45,7 +63,9 @@ sealed interface QueryPlan {
     /// Each leader finds the rows of its region without DuckDB, and the frontend passes them on.
     ///
     /// @param isMerged whether the rows of several regions must be brought into one order
-    record Rows(RowQuery query, boolean isMerged, List<LeaderHint> leaders) implements QueryPlan {
+    /// @param mayAskLate whether a region may be asked after rows of others have been passed on
+    record Rows(RowQuery query, boolean isMerged, boolean mayAskLate, List<LeaderHint> leaders)
+            implements QueryPlan {
         @Override
         public Method method() {
             return Method.ROWS;
@@ -103,6 +123,10 @@ sealed interface QueryPlan {
         @Override
         public Method method() {
             return Method.DATANODE;
+        }
+
+        private OnDatanode partAt(StatementTime time) {
+            return new OnDatanode(select.at(time), leader, relations);
         }
     }
 

@@ -60,9 +60,6 @@ import java.util.Optional;
 /// DuckDB's parser, which takes longer than a small query, reads the statement only for the last
 /// seven.
 public final class QueryPlanner {
-    /// All of them send rows at the same time, and each may send some megabytes ahead.
-    private static final int ROW_REGIONS_MAX = 16;
-
     /// From here on it is faster to count the rows that an OFFSET skips than to sort them.
     private static final int SORTED_OFFSET_MAX = KeysetSearch.SORTED_ROWS_MAX;
 
@@ -169,7 +166,7 @@ public final class QueryPlanner {
     /// The leaders of some regions whose rows stand for those of all; empty if one has none.
     Optional<List<LeaderHint>> someLeaders(Table table, List<Predicate> predicates) {
         return leaders(withCurrentRegions(table), predicates)
-                .map(all -> all.stream().limit(ROW_REGIONS_MAX).toList());
+                .map(all -> all.stream().limit(RowExecutor.OPEN_MAX).toList());
     }
 
     /// Regions may split and merge between two intervals.
@@ -284,13 +281,14 @@ public final class QueryPlanner {
     }
 
     private QueryPlan inDuckDb(
-            AnalyzedSelect analyzed, Map<Method, String> excluded, ScanAbility ability)
+            AnalyzedSelect written, Map<Method, String> excluded, ScanAbility ability)
             throws InterruptedException {
-        if (!analyzed.readsOnlyTables()) {
+        if (!written.readsOnlyTables()) {
             var _ = notOnDatanodes(NOT_ONLY_TABLES, excluded);
         }
-        planner.check(analyzed);
+        planner.check(written);
         boolean mayRewrite = !DIRECT_SCAN_OFF.equals(excluded.get(Method.PUSHDOWN));
+        var analyzed = mayRewrite ? planner.limits().withExtremes(written) : written;
         var plan = planner.plan(mayRewrite ? planner.withoutUnusedColumns(analyzed) : analyzed);
         var remote = onDatanodes(plan, excluded);
         // Several datanodes can share the work of DISTINCT ON, but not that of every window.
@@ -307,7 +305,7 @@ public final class QueryPlanner {
         }
         // The datanodes cannot run it after all, so the pieces now have no limit.
         if (excluded.remove(Method.PUSHDOWN, PieceLimits.EXCEEDED)) {
-            var unlimited = pushdown(analyzed, excluded, ability);
+            var unlimited = pushdown(written, excluded, ability);
             return unlimited.isPresent() ? unlimited.get() : new QueryPlan.OnFrontend(plan);
         }
         return new QueryPlan.OnFrontend(plan);
@@ -455,18 +453,24 @@ public final class QueryPlanner {
         var leaders = leaders(query.table(), query.predicates());
         int count = leaders.map(List::size).orElse(0);
         boolean isMerged = count > 1 && !(query.request().selection() instanceof Selection.All);
+        // A statement could read rows that it has written, and the successors of a region by batch
+        // do not know its rows.
+        boolean mayAskLate = hasIntervals && !isMerged && !query.table().partitions().isByBatch();
         if (count == 0) {
             excluded.put(Method.ROWS, NO_LEADER);
         } else if (hasIntervals
                 && query.offset() > SORTED_OFFSET_MAX
                 && query.request().selection() instanceof Selection.ByTime) {
             excluded.put(Method.ROWS, "it would sort all rows that its OFFSET skips");
-        } else if (count > ROW_REGIONS_MAX) {
+        } else if (count > RowExecutor.OPEN_MAX
+                && !mayAskLate
+                && !RowExecutor.fetchesFirstRows(query, count)) {
             excluded.put(Method.ROWS, "it reads more than 16 regions");
         } else if (isMerged && !RowMerge.canMerge(query)) {
             excluded.put(Method.ROWS, "a tag by which it is sorted is not of type STRING");
         } else {
-            return Optional.of(new QueryPlan.Rows(query, isMerged, leaders.orElseThrow()));
+            return Optional.of(
+                    new QueryPlan.Rows(query, isMerged, mayAskLate, leaders.orElseThrow()));
         }
         return Optional.empty();
     }
@@ -509,13 +513,13 @@ public final class QueryPlanner {
                         ? PieceLimits.NONE
                         : PieceLimits.of(
                                 cut.get(), byReaders(regions).size() <= 1, select.hasOneMention());
+        if (ability.isFirstCut()) {
+            limits = limits.ofFirstCut(!cut.get().hasNearestRows(), mayHaveBuckets(cut.get()));
+        }
+        boolean takesPeriods =
+                cut.get().takesPeriods() && cache.level().hasIfAvailable(FormatLevel.PERIODS);
         return Optional.of(
-                new QueryPlan.Pushdown(
-                        cut.get(),
-                        leaders,
-                        ability.isFirstCut()
-                                ? limits.ofFirstCut(mayHaveBuckets(cut.get()))
-                                : limits));
+                new QueryPlan.Pushdown(cut.get(), leaders, limits.withPeriods(takesPeriods)));
     }
 
     private boolean mayHaveBuckets(CutSelect cut) throws InterruptedException {
@@ -533,7 +537,9 @@ public final class QueryPlanner {
                 || (cut.query().filter(CutSelect::hasBuckets).isPresent()
                         && !cache.level().hasIfAvailable(FormatLevel.BUCKETS))
                 || (cut.query().filter(CutSelect::needsSketchLevel).isPresent()
-                        && !cache.level().hasIfAvailable(FormatLevel.SKETCHES))) {
+                        && !cache.level().hasIfAvailable(FormatLevel.SKETCHES))
+                || (cut.query().filter(CutSelect::readsCalendar).isPresent()
+                        && !cache.level().hasIfAvailable(FormatLevel.PERIODS))) {
             cut = planner.cut(select, ScanAbility.WINDOWS);
         }
         boolean isTooNew =

@@ -12,9 +12,11 @@ import terrane.wire.message.RegionRequest.ScanChunk;
 import terrane.wire.rpc.ReplyStream;
 
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 
 /// Has datanodes run statements in DuckDB. Passes the result of one on, and combines those of
 /// several.
@@ -53,6 +55,7 @@ final class RemoteQueryExecutor {
     }
 
     private void pass(Results results, RowSink sink) throws InterruptedException {
+        results.awaitFirstParts();
         boolean hasColumns = false;
         for (var part = results.next(); part.isPresent(); part = results.next()) {
             // The first part of each result only names the columns, which are the same.
@@ -68,6 +71,7 @@ final class RemoteQueryExecutor {
     /// and each sends some megabytes ahead.
     private final class Results implements ChunkStream {
         private final List<ReplyStream<ScanChunk>> streams = new ArrayList<>();
+        private final Queue<ScanChunk> firstParts = new ArrayDeque<>();
         private int current;
 
         Results(List<QueryPlan.OnDatanode> parts, Duration atMost) throws InterruptedException {
@@ -90,17 +94,28 @@ final class RemoteQueryExecutor {
             }
         }
 
+        /// A datanode that has replied has the rows of its regions, also if they move afterwards.
+        /// Until all have, the query must be able to begin again.
+        void awaitFirstParts() throws InterruptedException {
+            for (var stream : streams) {
+                next(stream).ifPresent(firstParts::add);
+            }
+        }
+
         @Override
         public Optional<Chunk> next() throws InterruptedException {
+            var part = Optional.ofNullable(firstParts.poll());
+            while (part.isEmpty() && current < streams.size()) {
+                part = next(streams.get(current));
+                current += part.isEmpty() ? 1 : 0;
+            }
+            return part.map(found -> new Chunk(found.rowCount(), found.arrow()));
+        }
+
+        private static Optional<ScanChunk> next(ReplyStream<ScanChunk> stream)
+                throws InterruptedException {
             try {
-                while (current < streams.size()) {
-                    var part = streams.get(current).next();
-                    if (part.isPresent()) {
-                        return Optional.of(new Chunk(part.get().rowCount(), part.get().arrow()));
-                    }
-                    current++;
-                }
-                return Optional.empty();
+                return stream.next();
             } catch (TerraneException.Rejected e) {
                 if (e.code() == ErrorCode.REGION_NOT_FOUND) {
                     throw new TerraneException.Unavailable(e.code(), e.text(), Duration.ZERO, e);

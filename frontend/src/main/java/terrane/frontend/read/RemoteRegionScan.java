@@ -4,20 +4,22 @@ import org.jspecify.annotations.Nullable;
 
 import terrane.core.Epoch;
 import terrane.core.ErrorCode;
+import terrane.core.LeaderHint;
 import terrane.core.RegionId;
 import terrane.core.TerraneException;
 import terrane.core.TerraneException.NotLeader;
 import terrane.core.TerraneException.Rejected;
 import terrane.core.TerraneException.Unavailable;
 import terrane.core.TerraneException.Uncertain;
+import terrane.core.scan.ScanRequest;
 import terrane.core.table.Table;
 import terrane.core.time.Clock;
 import terrane.frontend.catalog.CatalogCache;
 import terrane.frontend.catalog.RegionLeader;
 import terrane.frontend.catalog.RegionPart;
 import terrane.frontend.catalog.RpcClient;
-import terrane.wire.message.RegionRequest.Scan;
-import terrane.wire.message.RegionRequest.ScanChunk;
+import terrane.wire.Reply;
+import terrane.wire.Request;
 import terrane.wire.message.UnreadableRecordReport;
 import terrane.wire.rpc.ReplyStream;
 
@@ -30,7 +32,7 @@ import java.util.stream.Collectors;
 /// Scans one region, or those that have replaced it. It follows the region's leader until the first
 /// part arrives. After that, losing the leader is an error, because rows that were returned cannot
 /// be taken back. For one thread.
-final class RemoteRegionScan implements AutoCloseable {
+final class RemoteRegionScan<R extends Reply> implements ReplyStream<R> {
     private static final Duration PAUSE = Duration.ofMillis(10);
 
     /// How long a leader may take for one part.
@@ -39,7 +41,13 @@ final class RemoteRegionScan implements AutoCloseable {
     /// What all scans share.
     record World(CatalogCache cache, RpcClient calls, Clock clock) {}
 
+    /// Makes the request to one leader.
+    interface Requests<R extends Reply> {
+        Request<R> of(LeaderHint leader, ScanRequest rows);
+    }
+
     private final World world;
+    private final Requests<R> requests;
     private final RegionId region;
     private final RegionPart wanted;
     private final long deadlineNanos;
@@ -48,13 +56,19 @@ final class RemoteRegionScan implements AutoCloseable {
     /// When the search for a leader ends. Counted from the first call of [#next].
     private long giveUpNanos;
 
-    private @Nullable ReplyStream<ScanChunk> stream;
+    private @Nullable ReplyStream<R> stream;
     private boolean started;
 
     /// What is left to read if the region was replaced.
-    private @Nullable Queue<RemoteRegionScan> successors;
+    private @Nullable Queue<RemoteRegionScan<R>> successors;
 
-    RemoteRegionScan(World world, RegionPart wanted, long deadlineNanos, Duration leaderWait) {
+    RemoteRegionScan(
+            World world,
+            RegionPart wanted,
+            Requests<R> requests,
+            long deadlineNanos,
+            Duration leaderWait) {
+        this.requests = requests;
         this.leaderWait = leaderWait;
         this.world = world;
         this.region = wanted.region();
@@ -65,7 +79,8 @@ final class RemoteRegionScan implements AutoCloseable {
     /// @return empty at the end
     /// @throws Unavailable if there is no leader in time, or the leader was lost in the middle;
     ///   then the whole query can run again
-    Optional<ScanChunk> next() throws InterruptedException {
+    @Override
+    public Optional<R> next() throws InterruptedException {
         if (!started) {
             giveUpNanos = world.clock().nanosAfter(remaining(leaderWait));
         }
@@ -107,12 +122,13 @@ final class RemoteRegionScan implements AutoCloseable {
     private void followSuccessors(Table now) {
         successors =
                 wanted.successors(now).stream()
-                        .map(part -> new RemoteRegionScan(world, part, deadlineNanos, leaderWait))
+                        .map(part ->
+                                new RemoteRegionScan<>(
+                                        world, part, requests, deadlineNanos, leaderWait))
                         .collect(Collectors.toCollection(ArrayDeque::new));
     }
 
-    private static Optional<ScanChunk> next(Queue<RemoteRegionScan> scans)
-            throws InterruptedException {
+    private Optional<R> next(Queue<RemoteRegionScan<R>> scans) throws InterruptedException {
         for (var scan = scans.peek(); scan != null; scan = scans.peek()) {
             var part = scan.next();
             if (part.isPresent()) {
@@ -123,9 +139,10 @@ final class RemoteRegionScan implements AutoCloseable {
         return Optional.empty();
     }
 
-    private ReplyStream<ScanChunk> open(RegionLeader leader) throws InterruptedException {
+    private ReplyStream<R> open(RegionLeader leader) throws InterruptedException {
         var node = leader.leader().orElseThrow();
-        var request = new Scan(region, leader.epoch(), node.node().incarnation(), wanted.rows());
+        var hint = new LeaderHint(region, leader.epoch(), node.node(), node.address());
+        var request = requests.of(hint, wanted.rows());
         return world.calls().stream(node.address(), request, remaining(PART_MAX));
     }
 

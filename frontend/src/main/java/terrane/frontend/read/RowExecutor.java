@@ -1,17 +1,24 @@
 package terrane.frontend.read;
 
+import org.apache.arrow.vector.TimeStampVector;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.arrow.vector.dictionary.DictionaryProvider;
 import org.apache.arrow.vector.dictionary.DictionaryProvider.MapDictionaryProvider;
+import org.apache.arrow.vector.types.pojo.ArrowType;
+import org.apache.arrow.vector.types.pojo.Field;
 
+import terrane.core.ErrorCode;
 import terrane.core.LeaderHint;
+import terrane.core.TerraneException;
 import terrane.core.scan.RowRequest;
 import terrane.core.scan.RowRequest.Selection;
 import terrane.core.scan.ScanRequest;
 import terrane.core.scan.TextFormat;
 import terrane.core.table.Column;
 import terrane.core.time.Clock;
+import terrane.frontend.catalog.RegionPart;
 import terrane.frontend.catalog.RpcClient;
+import terrane.frontend.read.fanout.FirstRows;
 import terrane.frontend.read.fanout.RegionStreams;
 import terrane.query.execute.SelectExecutor;
 import terrane.query.plan.RowQuery;
@@ -20,7 +27,7 @@ import terrane.query.result.QueryResult.ResultColumn;
 import terrane.query.result.ResultVectors;
 import terrane.query.result.RowSink;
 import terrane.query.result.RowText;
-import terrane.wire.Request;
+import terrane.wire.Reply;
 import terrane.wire.message.RegionRequest.ScanChunk;
 import terrane.wire.message.RegionRequest.SelectRows;
 import terrane.wire.message.RegionRequest.SelectText;
@@ -32,14 +39,31 @@ import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.LongStream;
 
 /// Passes on the rows that the leaders of the regions send.
 final class RowExecutor {
+    /// So many regions send rows at the same time, and each may send some megabytes ahead.
+    static final int OPEN_MAX = 16;
+
+    /// With fewer, a second round of requests takes longer than the rows that it saves.
+    private static final int TWO_ROUNDS_REGIONS_MIN = 5;
+
+    /// So many regions mostly have enough rows for a LIMIT.
+    private static final int REGIONS_ASKED_FIRST = 2;
+
     private final RpcClient rpcClient;
     private final SelectExecutor executor;
+    private final Function<Duration, DistributedTableSource> tables;
     private final Clock clock;
 
-    RowExecutor(RpcClient rpcClient, SelectExecutor executor, Clock clock) {
+    /// @param tables finds regions that have moved, within a time
+    RowExecutor(
+            RpcClient rpcClient,
+            SelectExecutor executor,
+            Function<Duration, DistributedTableSource> tables,
+            Clock clock) {
+        this.tables = tables;
         this.clock = clock;
         this.rpcClient = rpcClient;
         this.executor = executor;
@@ -53,6 +77,10 @@ final class RowExecutor {
             return;
         }
         var query = plan.query();
+        if (fetchesFirstRows(query, plan.leaders().size())) {
+            passFirst(plan, client, new Rows(query, sink));
+            return;
+        }
         if (!plan.isMerged()) {
             pass(plan, client, new Rows(query, sink));
             return;
@@ -67,6 +95,58 @@ final class RowExecutor {
         } finally {
             regions.forEach(ReplyStream::close);
         }
+    }
+
+    /// Whether all rows of the query are fetched before the first is passed on.
+    static boolean fetchesFirstRows(RowQuery query, int regionCount) {
+        return query.request().rows().limit() <= FirstRows.LIMIT_MAX
+                && switch (query.request().selection()) {
+                    case Selection.All _ -> regionCount > 1;
+                    case Selection.ByTime _ -> regionCount >= TWO_ROUNDS_REGIONS_MIN;
+                    case Selection.Last _ -> false;
+                };
+    }
+
+    private void passFirst(QueryPlan.Rows plan, RegionStreams.Client client, Rows rows)
+            throws InterruptedException {
+        var query = plan.query();
+        var request = plan.isMerged() ? RowMerge.withKeys(query) : query.request();
+        boolean hasTwoRounds =
+                plan.leaders().size() >= TWO_ROUNDS_REGIONS_MIN && !maySearchLong(query);
+        var regions =
+                new FirstRows(client, request, this::readTimes)
+                        .fetch(plan.leaders(), hasTwoRounds ? REGIONS_ASKED_FIRST : 0);
+        if (plan.isMerged()) {
+            merge(query, regions, rows);
+            return;
+        }
+        for (var region : regions) {
+            for (var part = region.next(); part.isPresent(); part = region.next()) {
+                executor.read(part.get().arrow(), rows::begin, rows::add);
+            }
+        }
+        rows.sink.flush();
+    }
+
+    /// With a condition on a field, a region may read all of its rows. No other should wait for it.
+    private static boolean maySearchLong(RowQuery query) {
+        var tagIds = query.table().schema().tags().stream().map(Column::id).toList();
+        return query.predicates().stream().anyMatch(each -> !tagIds.contains(each.columnId()));
+    }
+
+    /// @param chunk of a request by [RowMerge#withKeys]
+    private long[] readTimes(ScanChunk chunk) {
+        var times = LongStream.builder();
+        executor.read(
+                chunk.arrow(),
+                _ -> {},
+                (rows, _) -> {
+                    var column = (TimeStampVector) rows.getFieldVectors().getLast();
+                    for (int row = 0; row < rows.getRowCount(); row++) {
+                        times.add(column.get(row));
+                    }
+                });
+        return times.build().toArray();
     }
 
     private static SelectRows select(RowRequest rows, LeaderHint leader) {
@@ -91,20 +171,41 @@ final class RowExecutor {
                 .toList();
     }
 
-    private static void passText(
+    /// Afterwards no move or split of a region can break the result off.
+    private <R extends Reply> RegionStreams<R> open(
+            QueryPlan.Rows plan, RegionStreams.Client client, RemoteRegionScan.Requests<R> requests)
+            throws InterruptedException {
+        var rule = plan.query().table().partitions();
+        var rows = plan.query().request().rows();
+        if (!plan.mayAskLate()) {
+            return RegionStreams.accepted(
+                    client, plan.leaders(), leader -> requests.of(leader, rows));
+        }
+        return RegionStreams.following(
+                client,
+                plan.leaders(),
+                OPEN_MAX,
+                leader -> requests.of(leader, rows),
+                leader -> {
+                    var share = rule.share(rule.place(leader.region().number()).orElseThrow());
+                    return tables.apply(client.atMost())
+                            .follow(new RegionPart(leader.region(), share, rows), requests);
+                });
+    }
+
+    private void passText(
             QueryPlan.Rows plan, TextFormat format, RegionStreams.Client client, RowSink sink)
             throws InterruptedException {
-        var rows = plan.query().request();
-        Function<LeaderHint, Request<TextChunk>> requests =
-                leader ->
+        var selection = plan.query().request().selection();
+        RemoteRegionScan.Requests<TextChunk> requests =
+                (leader, rows) ->
                         new SelectText(
                                 leader.region(),
                                 leader.epoch(),
                                 leader.leader().incarnation(),
-                                rows,
+                                new RowRequest(rows, selection),
                                 format);
-        try (var regions =
-                RegionStreams.open(client, plan.leaders(), plan.leaders().size(), requests)) {
+        try (var regions = open(plan, client, requests)) {
             sink.begin(
                     ResultVectors.schema(
                             columns(plan.query()).stream()
@@ -120,13 +221,10 @@ final class RowExecutor {
     /// Passes on the rows of one region after the other, while the others send ahead.
     private void pass(QueryPlan.Rows plan, RegionStreams.Client client, Rows rows)
             throws InterruptedException {
-        var request = plan.query().request();
-        try (var regions =
-                RegionStreams.open(
-                        client,
-                        plan.leaders(),
-                        plan.leaders().size(),
-                        leader -> select(request, leader))) {
+        var selection = plan.query().request().selection();
+        RemoteRegionScan.Requests<ScanChunk> requests =
+                (leader, wanted) -> select(new RowRequest(wanted, selection), leader);
+        try (var regions = open(plan, client, requests)) {
             for (var part = regions.next(); part.isPresent(); part = regions.next()) {
                 executor.read(part.get().arrow(), rows::begin, rows::add);
                 rows.sink.flush();
@@ -159,6 +257,7 @@ final class RowExecutor {
         private long skipped;
         private long left;
         private boolean hasBegun;
+        private List<ArrowType> types = List.of();
 
         Rows(RowQuery query, RowSink sink) {
             this.sink = sink;
@@ -171,9 +270,16 @@ final class RowExecutor {
         }
 
         void begin(VectorSchemaRoot rows) {
+            var schema = ArrowCells.decoded(rows.getSchema());
+            var own = schema.getFields().stream().map(Field::getType).toList();
             if (!hasBegun) {
                 hasBegun = true;
-                sink.begin(ArrowCells.decoded(rows.getSchema()));
+                types = own;
+                sink.begin(schema);
+            } else if (!own.equals(types)) {
+                throw TerraneException.unavailable(
+                        ErrorCode.NOT_READY,
+                        "a column has got another type during the query; repeat it");
             }
         }
 

@@ -26,7 +26,8 @@ import java.util.List;
 
 /// Merges the rows of several regions, each of which sends them in the order of the result. The
 /// last columns are the keys: the tags of the groups of last rows, if such are wanted, and the
-/// time.
+/// time. Of rows with equal keys, those of the earlier region come first, so that pages with
+/// different offsets fit together.
 final class RowMerge implements AutoCloseable {
     private static final int PART_ROWS = 4_096;
 
@@ -187,26 +188,31 @@ final class RowMerge implements AutoCloseable {
     /// partitioned by the tags, a region often comes as a whole.
     private int endOfRun(Source first) {
         int end = first.rowCount;
+        boolean winsTies = false;
         for (var other : sources) {
-            if (other != first) {
-                end = endBefore(first, end, other);
+            if (other == first) {
+                winsTies = true;
+            } else {
+                end = endBefore(first, end, other, winsTies ? 1 : 0);
             }
         }
         return end;
     }
 
     /// Looks ever further ahead, and then searches in between, so that short runs take few steps.
-    private int endBefore(Source first, int most, Source other) {
+    ///
+    /// @param bound the rows of the run compare with the other source's below this
+    private int endBefore(Source first, int most, Source other, int bound) {
         int low = first.row + 1;
         int step = 1;
-        while (low + step <= most && compare(first, low + step - 1, other) <= 0) {
+        while (low + step <= most && compare(first, low + step - 1, other) < bound) {
             low += step;
             step *= 2;
         }
         int high = Math.min(most, low + step - 1);
         while (low < high) {
             int middle = (low + high) >>> 1;
-            if (compare(first, middle, other) <= 0) {
+            if (compare(first, middle, other) < bound) {
                 low = middle + 1;
             } else {
                 high = middle;

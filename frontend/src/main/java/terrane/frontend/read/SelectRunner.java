@@ -12,11 +12,8 @@ import terrane.core.TerraneException.Uncertain;
 import terrane.core.WalOffset;
 import terrane.core.catalog.CatalogObject.SourceOffset;
 import terrane.core.memory.MemoryTurns;
-import terrane.core.scan.LastRowPiece;
-import terrane.core.scan.PieceRequest;
 import terrane.core.scan.ScanRequest;
 import terrane.core.scan.TimeRange;
-import terrane.core.scan.WindowBuckets;
 import terrane.core.table.Table;
 import terrane.core.time.Clock;
 import terrane.core.time.InterruptedOutage;
@@ -31,6 +28,7 @@ import terrane.frontend.read.pushdown.CollectedTexts;
 import terrane.frontend.read.pushdown.IntervalQueries;
 import terrane.frontend.read.pushdown.KeysetQueries;
 import terrane.frontend.read.pushdown.RegionPieces;
+import terrane.frontend.read.pushdown.SecondCut;
 import terrane.frontend.session.ReadPreference;
 import terrane.frontend.session.ReadableTables;
 import terrane.frontend.session.Session;
@@ -39,6 +37,7 @@ import terrane.query.execute.SelectedKeys;
 import terrane.query.plan.CutSelect;
 import terrane.query.plan.KeysetSearch;
 import terrane.query.plan.SelectPlan;
+import terrane.query.plan.StatementTime;
 import terrane.query.promql.QueryMemory;
 import terrane.query.result.AppendingSink;
 import terrane.query.result.QueryResult;
@@ -59,7 +58,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
 
 /// Runs queries. If a region's leader is lost in the middle, the query starts again: it has changed
 /// nothing, and the client has received nothing yet.
@@ -91,8 +89,17 @@ final class SelectRunner {
     private final RemoteQueryExecutor remote;
     private final MemoryTurns promqlMemory;
 
+    /// Present while this runs the parts of one statement.
+    private final Optional<StatementTime> time;
+
     SelectRunner(QueryPlanner planner, SelectExecutor executor, Sources sources, Clock clock) {
-        this(planner, executor, sources, clock, new MemoryTurns(QueryMemory.newLimiter(), clock));
+        this(
+                planner,
+                executor,
+                sources,
+                clock,
+                new MemoryTurns(QueryMemory.newLimiter(), clock),
+                Optional.empty());
     }
 
     private SelectRunner(
@@ -100,13 +107,15 @@ final class SelectRunner {
             SelectExecutor executor,
             Sources sources,
             Clock clock,
-            MemoryTurns promqlMemory) {
+            MemoryTurns promqlMemory,
+            Optional<StatementTime> time) {
+        this.time = time;
         this.promqlMemory = promqlMemory;
         this.planner = planner;
         this.executor = executor;
         this.sources = sources;
         this.clock = clock;
-        this.rows = new RowExecutor(sources.rpcClient(), executor, clock);
+        this.rows = new RowExecutor(sources.rpcClient(), executor, this::regions, clock);
         this.remote = new RemoteQueryExecutor(sources.rpcClient(), executor);
     }
 
@@ -131,7 +140,13 @@ final class SelectRunner {
 
     private SelectRunner with(QueryPlanner otherPlanner, RpcClient rpcClient) {
         var others = new Sources(sources.cache(), rpcClient, sources.virtual(), sources.level());
-        return new SelectRunner(otherPlanner, executor, others, clock, promqlMemory);
+        return new SelectRunner(otherPlanner, executor, others, clock, promqlMemory, time);
+    }
+
+    /// Reads the clock after planning, which has taken an earlier time for the bounds of scans.
+    private SelectRunner withTime() {
+        var now = time.or(() -> Optional.of(new StatementTime(clock.now())));
+        return new SelectRunner(planner, executor, sources, clock, promqlMemory, now);
     }
 
     /// For EXPLAIN: the follower that is asked instead of a region's leader.
@@ -202,7 +217,7 @@ final class SelectRunner {
             }
             var onFailure = AnalyzingRpcClient.watchAttempt(sources.rpcClient());
             try {
-                execute(plan, session, atMost, sink);
+                withTime().execute(plan, session, atMost, sink);
                 windowsFailure.ifPresent(reason ->
                         excluded.merge(
                                 Method.PUSHDOWN,
@@ -236,49 +251,19 @@ final class SelectRunner {
         }
     }
 
-    /// How to cut pieces that were too large: without lookups, above their last rows or buckets, or
-    /// with their windows in another way.
     private static Optional<ScanAbility> secondCut(
             ScanAbility tried, QueryPlan failed, TerraneException e, Planning planning)
             throws InterruptedException {
-        if (!(failed instanceof QueryPlan.Pushdown(var first, _, _))
-                || e.code() != ErrorCode.UNSUPPORTED) {
-            return Optional.empty();
-        }
-        if (!tried.isFirstCut()) {
-            return Optional.of(ScanAbility.BASIC).filter(_ -> tried == ScanAbility.TOTALS);
-        }
-        if (e.text().equals(CutSelect.Meaning.Lookup.UNFIT)) {
-            return Optional.of(ScanAbility.TEXTS);
-        }
-        if (e.text().equals(WindowBuckets.MANY)) {
-            return Optional.of(ScanAbility.BUCKETS);
-        }
-        if (e.text().equals(LastRowPiece.MANY)
-                || requests(planning.plan(ScanAbility.LAST_ROWS))
-                        .anyMatch(LastRowPiece::hasWindow)) {
-            return Optional.of(ScanAbility.LAST_ROWS);
-        }
-        boolean hasBuckets =
-                first.mayHaveBuckets()
-                        && requests(planning.plan(ScanAbility.BUCKETS))
-                                .anyMatch(PieceRequest::hasBuckets);
-        if (hasBuckets) {
-            return Optional.of(ScanAbility.BUCKETS);
-        }
-        // Of windows in the scans and totals, the one that was not tried.
-        var other = first.hasWindows() ? ScanAbility.TOTALS : ScanAbility.TEXTS;
-        boolean hasOther =
-                tried.hasLookups()
-                        && planning.plan(other) instanceof QueryPlan.Pushdown(var cut, _, _)
-                        && (first.hasWindows() ? cut.sparesWindows() : cut.hasWindows());
-        return hasOther ? Optional.of(other) : Optional.empty();
+        var first = pieces(failed);
+        return first.isPresent()
+                ? new SecondCut(other -> pieces(planning.plan(other))).after(tried, first.get(), e)
+                : Optional.empty();
     }
 
-    private static Stream<PieceRequest> requests(QueryPlan plan) {
+    private static Optional<CutSelect> pieces(QueryPlan plan) {
         return plan instanceof QueryPlan.Pushdown(var cut, _, _)
-                ? cut.pieces().stream().map(CutSelect.Piece::request)
-                : Stream.empty();
+                ? Optional.of(cut)
+                : Optional.empty();
     }
 
     private static String windowsFailure(QueryPlan failed, TerraneException e) {
@@ -321,7 +306,7 @@ final class SelectRunner {
     private void execute(QueryPlan plan, Session session, Duration atMost, RowSink sink)
             throws InterruptedException {
         var client = new RegionStreams.Client(sources.rpcClient(), clock, atMost);
-        switch (plan) {
+        switch (plan.at(time.orElseThrow())) {
             case QueryPlan.Aggregates query ->
                     AggregateExecutor.run(query, client).pass(executor.allocator(), sink);
             case QueryPlan.Rows query -> rows.run(query, atMost, sink);

@@ -70,7 +70,11 @@ public record TqlExecutor(SelectRunner selects, Session session, QueryMemory mem
     /// @param stored has the tables
     TableSource source(SelectPlan plan, TableSource stored, BufferAllocator allocator)
             throws InterruptedException {
-        var results = selects.inTurn(memory, session, () -> evaluate(plan));
+        var bounds = new HashMap<TqlRelation, QueryResult>();
+        for (var scan : plan.tql()) {
+            bounds.put(scan.source(), bounds(scan.source().query()));
+        }
+        var results = selects.inTurn(memory, session, () -> evaluate(plan, bounds));
         return new TableSource() {
             @Override
             public ChunkStream scan(Table table, ScanRequest spec) throws InterruptedException {
@@ -85,15 +89,18 @@ public record TqlExecutor(SelectRunner selects, Session session, QueryMemory mem
         };
     }
 
-    private Map<TqlRelation, Result> evaluate(SelectPlan plan) throws InterruptedException {
+    private Map<TqlRelation, Result> evaluate(SelectPlan plan, Map<TqlRelation, QueryResult> bounds)
+            throws InterruptedException {
         var results = new HashMap<TqlRelation, Result>();
         for (var scan : plan.tql()) {
-            results.put(scan.source(), evaluate(scan.source().query(), selects.metrics(session)));
+            var tql = scan.source();
+            var own = Objects.requireNonNull(bounds.get(tql));
+            results.put(tql, evaluate(tql.query(), own, selects.metrics(session)));
         }
         return results;
     }
 
-    private Result evaluate(TqlQuery query, MetricStore store) throws InterruptedException {
+    private QueryResult bounds(TqlQuery query) throws InterruptedException {
         var rows = new CollectedRows();
         selects.run(
                 (Statement.Select)
@@ -101,7 +108,11 @@ public record TqlExecutor(SelectRunner selects, Session session, QueryMemory mem
                                 .getFirst(),
                 session,
                 rows);
-        var bounds = rows.result();
+        return rows.result();
+    }
+
+    private Result evaluate(TqlQuery query, QueryResult bounds, MetricStore store)
+            throws InterruptedException {
         int count = bounds.columns().size();
         if (count < 3 || count > 4 || bounds.rows().size() != 1) {
             throw PromValues.invalid(
@@ -166,7 +177,7 @@ public record TqlExecutor(SelectRunner selects, Session session, QueryMemory mem
         var lines = new ArrayList<List<@Nullable Object>>();
         long began = clock.nanos();
         var store = new ExplainingStore(selects, selects.metrics(session), statement, clock, lines);
-        var result = evaluate(statement.query(), store);
+        var result = evaluate(statement.query(), bounds(statement.query()), store);
         lines.add(
                 List.of(
                         "frontend",

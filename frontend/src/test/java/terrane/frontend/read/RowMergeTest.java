@@ -120,6 +120,12 @@ class RowMergeTest {
     }
 
     @Test
+    void ofEqualTimesTheEarlierRegionsRowComesFirst() throws Exception {
+        var regions = List.of(List.of("2 a 4"), List.of("1 b 5,3 b 4"), List.of("4 c 4"));
+        assertThat(merged(new Selection.ByTime(true), regions)).containsExactly(1L, 2L, 3L, 4L);
+    }
+
+    @Test
     void lastRowOfAGroupIsTheNewestOfAllRegions() throws Exception {
         var regions =
                 List.of(

@@ -23,6 +23,9 @@ final class FetchedRows {
     /// More are spilled, and [#isLarge].
     static final int HEAP_BYTES_MAX = 4 << 20;
 
+    /// Copying a larger part takes longer than it saves DuckDB.
+    private static final int JOINED_BYTES_MAX = 128 << 10;
+
     private final DuckSession session;
     private final String relation;
     private final List<Item> items;
@@ -30,6 +33,7 @@ final class FetchedRows {
     /// By schema: regions may differ in their names and types for a moment, after a change.
     private final SequencedMap<ByteBuffer, ArrowSpool> spools = new LinkedHashMap<>();
 
+    private long partCount;
     private long rowCount;
     private long sizeBytes;
     private long heapBytes;
@@ -55,6 +59,7 @@ final class FetchedRows {
                         ArrowSpool.schemaOf(chunk.arrow()),
                         schema -> new ArrowSpool(session, schema))
                 .add(chunk.arrow());
+        partCount++;
         rowCount += chunk.rowCount();
         sizeBytes += chunk.arrow().length;
         heapBytes += chunk.arrow().length;
@@ -126,8 +131,10 @@ final class FetchedRows {
     /// A query that can run once. DuckDB gives each stream only one thread, so there are several.
     private String select(String columns) throws SQLException, IOException {
         var selects = new ArrayList<String>();
+        boolean areSmall = partCount > 1 && sizeBytes / partCount <= JOINED_BYTES_MAX;
         for (var spool : spools.values()) {
-            for (var reader : spool.read(session.threadCount())) {
+            for (var parts : spool.read(session.threadCount())) {
+                var reader = areSmall ? JoinedBatches.of(parts, session.allocator()) : parts;
                 var stream = session.keep(ArrowArrayStream.allocateNew(session.allocator()));
                 Data.exportArrayStream(session.allocator(), reader, stream);
                 session.<AutoCloseable>keep(stream::release); // unless DuckDB has taken it

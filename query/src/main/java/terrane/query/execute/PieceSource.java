@@ -12,6 +12,11 @@ public interface PieceSource {
     /// @param pieces whose requests need no more constants
     Parts compute(List<CutSelect.Piece> pieces) throws InterruptedException;
 
+    /// See [terrane.core.FormatLevel#PERIODS].
+    default boolean takesPeriods() {
+        return false;
+    }
+
     /// @param piece its place in the list
     /// @param rows without dictionaries
     record Part(int piece, Chunk rows) {}

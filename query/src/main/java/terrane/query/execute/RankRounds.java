@@ -40,6 +40,11 @@ final class RankRounds implements PieceSource {
         return source.compute(pieces.stream().map(this::withRequests).toList());
     }
 
+    @Override
+    public boolean takesPeriods() {
+        return source.takesPeriods();
+    }
+
     private CutSelect.Piece withRequests(CutSelect.Piece piece) {
         if (!piece.request().hasRanks()) {
             return piece;

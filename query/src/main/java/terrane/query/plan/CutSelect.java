@@ -3,15 +3,18 @@ package terrane.query.plan;
 import terrane.core.scan.PieceRequest;
 import terrane.core.scan.PieceRequest.Shape;
 import terrane.core.scan.RowExpr;
+import terrane.core.scan.ScanRequest;
 import terrane.core.table.ColumnType;
 import terrane.core.table.Table;
 import terrane.duckdb.function.PartialFunctions;
 
 import java.math.BigDecimal;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// A SELECT in which each mention of a table has become a piece that regions compute.
 ///
@@ -25,6 +28,16 @@ public record CutSelect(
     public CutSelect {
         pieces = List.copyOf(pieces);
         shared = List.copyOf(shared);
+    }
+
+    public CutSelect at(StatementTime time) {
+        return new CutSelect(
+                time.fill(sql),
+                pieces.stream().map(piece -> piece.at(time)).toList(),
+                shared.stream()
+                        .map(each -> new Shared(each.relation(), each.query().at(time)))
+                        .toList(),
+                guess.map(each -> each.at(time)));
     }
 
     public boolean hasWindows() {
@@ -84,9 +97,38 @@ public record CutSelect(
     }
 
     private boolean hasLookups() {
+        return meanings().anyMatch(Meaning.Lookup.class::isInstance);
+    }
+
+    public boolean hasJoinByTime() {
+        return meanings().anyMatch(Meaning::isOfTimes);
+    }
+
+    /// See [terrane.core.FormatLevel#PERIODS].
+    public boolean takesPeriods() {
+        return hasJoinByTime() || meanings().anyMatch(Meaning.Cells.class::isInstance);
+    }
+
+    /// See [terrane.core.FormatLevel#PERIODS].
+    public boolean readsCalendar() {
+        return pieces.stream().anyMatch(piece -> piece.request().readsCalendar())
+                || meanings().flatMap(Meaning::expressions).anyMatch(RowExpr::readsCalendar);
+    }
+
+    public boolean hasNearestRows() {
+        return meanings().anyMatch(Meaning.Nearest.class::isInstance);
+    }
+
+    private Stream<Meaning> meanings() {
         return pieces.stream()
                 .flatMap(piece -> piece.givens().stream())
-                .anyMatch(given -> given.meaning() instanceof Meaning.Lookup);
+                .map(ConstantQuery::meaning);
+    }
+
+    public long groupedPieceCount() {
+        return pieces.stream()
+                .filter(each -> each.request().shape() instanceof Shape.Grouped)
+                .count();
     }
 
     public boolean hasRanks() {
@@ -127,7 +169,7 @@ public record CutSelect(
                             && request.rows().predicates().isEmpty()
                             && request.filters().stream()
                                     .allMatch(filter ->
-                                            !(filter instanceof RowExpr.Given)
+                                            !piece.isGivenByOthers(filter)
                                                     && filter.columnIds()
                                                             .allMatch(id -> id == timeId));
                 });
@@ -160,12 +202,25 @@ public record CutSelect(
         public Piece apply(Piece piece) {
             return piece.relation().equals(relation) ? piece.as(shape) : piece;
         }
+
+        private Guess at(StatementTime time) {
+            return new Guess(relation, shape, time.fill(check), hasSecondTry);
+        }
     }
 
     /// One that DuckDB runs before the rest.
     ///
     /// @param needs the relations of the pieces and shared results that it reads
-    public record Query(String sql, Set<String> needs) {}
+    public record Query(String sql, Set<String> needs) {
+        /// @param done the relations that exist
+        public boolean isReady(Set<String> done) {
+            return done.containsAll(needs);
+        }
+
+        private Query at(StatementTime time) {
+            return new Query(time.fill(sql), needs);
+        }
+    }
 
     /// A temporary table with the rows of a query.
     public record Shared(String relation, Query query) {}
@@ -197,12 +252,38 @@ public record CutSelect(
                             .anyMatch(field -> groups.columnIds().contains(field.id()));
         }
 
+        public boolean hasTopOfPeriods() {
+            return request.shape() instanceof Shape.TopOfGroups && request.hasPeriodGroups();
+        }
+
+        private boolean isGivenByOthers(RowExpr filter) {
+            return filter instanceof RowExpr.Given(int index)
+                    && !(givens.get(index).meaning() instanceof Meaning.Cells);
+        }
+
+        /// The constants that need other relations than these.
+        public List<ConstantQuery> missing(Set<String> done) {
+            return givens.stream().filter(given -> !given.query().isReady(done)).toList();
+        }
+
+        /// One that has only the times of the rows that this reads, up to a limit.
+        public Piece withSomeTimes(long limit) {
+            var rows = request.rows();
+            var time = List.of(table.schema().timeIndex().id());
+            var some = new ScanRequest(time, rows.times(), rows.predicates(), limit);
+            return with(new PieceRequest(some, request.filters(), new Shape.Filtered()), givens);
+        }
+
         /// Itself, unless it asks for first rows.
         public Piece withAllRows() {
             return switch (request.shape()) {
                 case Shape.Top _, Shape.TopOfGroups _ -> as(new Shape.Filtered());
                 case Shape.Grouped _, Shape.Filtered _ -> this;
             };
+        }
+
+        private Piece at(StatementTime time) {
+            return with(request, givens.stream().map(given -> given.at(time)).toList());
         }
 
         private Piece as(Shape shape) {
@@ -220,10 +301,31 @@ public record CutSelect(
 
     /// Computes a [RowExpr.Given] when the statement runs: from `now()`, a subquery or the partner
     /// of a join.
-    public record ConstantQuery(Query query, Meaning meaning) {}
+    ///
+    /// @param isOfSmaller false if that partner seems to have more rows than the piece
+    public record ConstantQuery(Query query, Meaning meaning, boolean isOfSmaller) {
+        private ConstantQuery at(StatementTime time) {
+            return new ConstantQuery(query.at(time), meaning, isOfSmaller);
+        }
+    }
 
     /// What the result of a [ConstantQuery] stands for.
     public sealed interface Meaning {
+        /// Whether a piece is right without it, though larger.
+        default boolean isOptional() {
+            return switch (this) {
+                case Scalar _, Lookup _ -> false;
+                case Values values -> !values.isNeeded();
+                case LabelValues _, Numbers _, Times _, Cells _, Nearest _, Period _ -> true;
+            };
+        }
+
+        /// Whether each row has keys as those of a [Lookup] do, and then a number for each
+        /// [TimeValue].
+        default boolean isOfTimes() {
+            return this instanceof Times || this instanceof Nearest || this instanceof Period;
+        }
+
         /// One row has it as a text.
         ///
         /// @param scale how many digits behind the point an integer counts; empty for a double
@@ -253,11 +355,50 @@ public record CutSelect(
         /// @param hasNull whether a null among them lets series without the label pass
         record LabelValues(String label, boolean hasNull) implements Meaning {}
 
-        /// A filter on the time that the rest implies. One row has a number of times, and the least
-        /// and the greatest in microseconds.
+        /// A filter that the rest implies: the time lies between the values of a row with its keys.
+        record Times(List<Lookup.Key> keys, TimeValue lower, TimeValue upper) implements Meaning {}
+
+        /// A filter that the statement implies: the time lies in a cell that a [CellSearch] finds.
+        /// The query lacks a FROM clause before it, and selects the cells that may pass.
         ///
-        /// @param mayBeRounded whether DuckDB compares them with times of another unit
-        record Times(boolean hasLower, boolean hasUpper, boolean mayBeRounded) implements Meaning {}
+        /// @param slackSeconds by which the first and the last time lie outside of their cell
+        record Cells(long slackSeconds, Instant present) implements Meaning {}
+
+        /// A filter for a table of which each row needs only the rows next to its value, as in an
+        /// ASOF join.
+        ///
+        /// @param isEarlier whether these are the last ones before it
+        /// @param groups if present, only so many rows of each count
+        record Nearest(
+                List<Lookup.Key> keys,
+                TimeValue value,
+                boolean isEarlier,
+                int count,
+                Optional<Groups> groups)
+                implements Meaning {
+            /// @param columnIds have one value in a group
+            /// @param conditionCount of the conditions that read these, among them those of the
+            ///   keys
+            public record Groups(List<Integer> columnIds, int conditionCount) {}
+        }
+
+        /// What the scan computes to use the result.
+        default Stream<RowExpr> expressions() {
+            List<Lookup.Key> keys =
+                    switch (this) {
+                        case Lookup lookup -> lookup.keys();
+                        case Times times -> times.keys();
+                        case Nearest nearest -> nearest.keys();
+                        case Period period -> period.keys();
+                        case Scalar _, Values _, LabelValues _, Cells _, Numbers _ -> List.of();
+                    };
+            return this instanceof Numbers numbers
+                    ? Stream.of(numbers.field())
+                    : keys.stream().map(Lookup.Key::own);
+        }
+
+        /// A key of groups whose times compare alike with the values of each row with their keys.
+        record Period(List<Lookup.Key> keys, List<TimeValue> values) implements Meaning {}
 
         /// A filter on a field that the rest implies. A row has the least and the greatest of some
         /// numbers as texts, or nulls; and with a tag, the value of it for which these hold.

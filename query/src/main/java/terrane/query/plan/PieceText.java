@@ -7,6 +7,8 @@ import terrane.core.scan.PieceRequest.Shape;
 import terrane.core.scan.RowExpr;
 import terrane.core.scan.WindowBuckets;
 import terrane.core.scan.Windows;
+import terrane.core.time.CalendarSpans;
+import terrane.core.time.Spans;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -98,7 +100,16 @@ public record PieceText(CutSelect.Piece piece) {
                         list(" by ", keys));
     }
 
-    private String length(PieceRequest.TimeSpans spans) {
+    private String length(Spans spans) {
+        return spans instanceof CalendarSpans(var start, _, var zone)
+                ? "a %s in %s"
+                        .formatted(
+                                start.name().toLowerCase(Locale.ROOT).replace("_start", ""),
+                                zone.id())
+                : evenLength((PieceRequest.TimeSpans) spans);
+    }
+
+    private String evenLength(PieceRequest.TimeSpans spans) {
         long units = piece.table().schema().timeIndex().type().unitsPerSecond();
         var length = Duration.ofSeconds(spans.length()).dividedBy(units);
         return length.toString().substring(2).toLowerCase(Locale.ROOT);
@@ -140,6 +151,13 @@ public record PieceText(CutSelect.Piece piece) {
             case RowExpr.MathCall(var function, var operands) ->
                     call(function == MathFunction.LOG ? "ln" : function.symbol(), operands);
             case RowExpr.Lookup lookup -> call("lookup", lookup.keys());
+            case RowExpr.Period period -> call("period", period.keys());
+            case RowExpr.Calendar(var field, var time, _, var zone) ->
+                    "%s(%s, %s)"
+                            .formatted(
+                                    field.name().toLowerCase(Locale.ROOT),
+                                    text(time),
+                                    Quoting.text(zone.id()));
             case RowExpr.Draw _ -> "random()";
             case RowExpr.Narrowed narrowed -> text(narrowed.value());
             case RowExpr.TextTest(int id, var relation, var texts) ->
@@ -149,11 +167,20 @@ public record PieceText(CutSelect.Piece piece) {
             case RowExpr.TextLength(int id) -> "length(%s)".formatted(name(id));
             case RowExpr.Label(var name) -> name;
             case RowExpr.Stored(int id) -> name(id);
-            case RowExpr.Given(int index) -> "$" + (index + 1);
+            case RowExpr.Given(int index) -> given(index);
             case RowExpr.NullValue _ -> "NULL";
             case RowExpr.RealValue(double value) -> Double.toString(value);
             case RowExpr.WholeValue(long value) -> Long.toString(value);
         };
+    }
+
+    private String given(int index) {
+        String name = "$" + (index + 1);
+        var meaning = piece.givens().get(index).meaning();
+        if (meaning instanceof CutSelect.Meaning.Nearest nearest && nearest.groups().isPresent()) {
+            return "nearest(%s)".formatted(name);
+        }
+        return meaning instanceof CutSelect.Meaning.Period ? "period(%s)".formatted(name) : name;
     }
 
     private static Optional<String> symbol(RowExpr.Operation operation) {

@@ -30,6 +30,10 @@ public record SelectPlan(
         this(sql, scans, virtual, List.of(), isReadOnce);
     }
 
+    public SelectPlan at(StatementTime time) {
+        return new SelectPlan(time.fill(sql), scans, virtual, tql, isReadOnce);
+    }
+
     /// One result of PromQL, all of it.
     public record TqlScan(TqlRelation source, String relation) {}
 

@@ -18,6 +18,7 @@ import terrane.query.sql.tree.SqlNodes;
 
 import tools.jackson.databind.JsonNode;
 
+import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +39,10 @@ public final class AnalyzedSelect {
     /// Empty if that text is ready too.
     final Optional<JsonNode> tree;
 
+    /// Not later than the `now()` of any statement that it answers, so that bounds derived from it
+    /// also hold for a part that is planned minutes after its statement began.
+    final Instant analyzedAt;
+
     private final boolean readsSession;
 
     volatile boolean isChecked;
@@ -49,7 +54,12 @@ public final class AnalyzedSelect {
     volatile @Nullable AnalyzedSelect normalized;
 
     /// @param readsSession whether the tree has the value of a variable, or the time of planning
-    AnalyzedSelect(SelectPlan unprinted, Optional<JsonNode> tree, boolean readsSession) {
+    AnalyzedSelect(
+            SelectPlan unprinted,
+            Optional<JsonNode> tree,
+            Instant analyzedAt,
+            boolean readsSession) {
+        this.analyzedAt = analyzedAt;
         this.unprinted = unprinted;
         this.tree = tree;
         this.readsSession = readsSession;
@@ -94,7 +104,7 @@ public final class AnalyzedSelect {
 
     private AnalyzedSelect with(List<TableScan> scans, JsonNode other) {
         var plan = new SelectPlan(unprinted.sql(), scans, List.of(), unprinted.isReadOnce());
-        return new AnalyzedSelect(plan, Optional.of(other), readsSession);
+        return new AnalyzedSelect(plan, Optional.of(other), analyzedAt, readsSession);
     }
 
     public List<TableScan> scans() {

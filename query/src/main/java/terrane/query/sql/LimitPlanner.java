@@ -1,11 +1,11 @@
 package terrane.query.sql;
 
-import terrane.core.time.Clock;
 import terrane.query.execute.QueryDescriber;
 import terrane.query.plan.KeysetSearch;
 import terrane.query.plan.ParsedQuery;
 import terrane.query.plan.TableScan;
 import terrane.query.sql.analyze.Binder;
+import terrane.query.sql.cut.subquery.SemiJoins;
 import terrane.query.sql.limit.DistinctOn;
 import terrane.query.sql.limit.Keyset;
 import terrane.query.sql.limit.NamedColumns;
@@ -25,14 +25,12 @@ import java.util.function.Function;
 /// statements. What it finds stays with the [AnalyzedSelect], for a repetition.
 public final class LimitPlanner {
     private final SelectPlanner planner;
-    private final Clock clock;
 
     /// @param texts the statement of [SubqueryStage#texts]
     public record Staged(SubqueryStage stage, AnalyzedSelect texts) {}
 
-    LimitPlanner(SelectPlanner planner, Clock clock) {
+    LimitPlanner(SelectPlanner planner) {
         this.planner = planner;
-        this.clock = clock;
     }
 
     /// The SELECT after [Normalization].
@@ -52,6 +50,13 @@ public final class LimitPlanner {
     public AnalyzedSelect withoutDistinctOn(AnalyzedSelect select) throws InterruptedException {
         return select.readsOnlyTables() && DistinctOn.isIn(select.root())
                 ? rewrite(select, DistinctOn::rewrite)
+                : select;
+    }
+
+    /// The SELECT after [SemiJoins#withExtremes].
+    public AnalyzedSelect withExtremes(AnalyzedSelect select) throws InterruptedException {
+        return select.readsOnlyTables() && SemiJoins.hasExists(select.root())
+                ? rewrite(select, SemiJoins::withExtremes)
                 : select;
     }
 
@@ -92,7 +97,8 @@ public final class LimitPlanner {
         if (known == null) {
             var scan = select.scans().getFirst();
             var found =
-                    planner.bind(binder -> TimeLimit.of(select.root(), scan, binder, clock.now()));
+                    planner.bind(
+                            binder -> TimeLimit.of(select.root(), scan, binder, select.analyzedAt));
             known = new ParsedQuery<>(found, "");
             select.timeLimit = known;
         }

@@ -152,7 +152,8 @@ public final class SelectPlanner {
             var system = CatalogExpansion.expand(catalog, session, tree, scope);
             var _ = walk(tree, schema, tables); // refuses what may not even be bound
             var binder = new Binder(session, functions(session), answers);
-            var rules = new Rules(session, tables.dialect(), database.clock().now());
+            var now = database.clock().now();
+            var rules = new Rules(session, tables.dialect(), now);
             var analysis =
                     new Analyzer(binder, tables, schema, rules).analyze(QueryNode.root(tree), zone);
             var walk = walk(tree, schema, tables);
@@ -166,6 +167,7 @@ public final class SelectPlanner {
                             replace(walk, system)
                                     .plan(text, isUnchanged || !walk.hasCommonTables()),
                             isUnchanged ? Optional.empty() : Optional.of(tree),
+                            now,
                             system.isChanged() || rules.hasReadClock());
             // A query with parameters is only described, and planned again with their values.
             if (analysis.untyped().isPresent() && !QueryNode.hasParameters(tree)) {
@@ -296,7 +298,7 @@ public final class SelectPlanner {
                                 binder,
                                 trees,
                                 select.unprinted.scans(),
-                                database.clock().now(),
+                                select.analyzedAt,
                                 ability);
                 var tree = select.tree.orElseThrow().deepCopy();
                 if (ability == ScanAbility.BUCKETS) {
@@ -332,7 +334,7 @@ public final class SelectPlanner {
     }
 
     public LimitPlanner limits() {
-        return new LimitPlanner(this, database.clock());
+        return new LimitPlanner(this);
     }
 
     /// Lets a step of planning ask DuckDB's binder.

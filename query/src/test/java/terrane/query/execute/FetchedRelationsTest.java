@@ -129,10 +129,29 @@ class FetchedRelationsTest {
                     .isEqualTo("0");
             for (int count : new int[] {MANY, PART_ROWS, MANY}) {
                 var rows = query.rows(count);
-                rows.add(query.part(count, Integer.SIZE));
+                rows.add(query.part(count, PART_ROWS, Integer.SIZE));
                 query.relations.add(rows);
                 assertThat(query.value("SELECT count(DISTINCT n) FROM temp.main.r"))
                         .isEqualTo("" + (count + PART_ROWS));
+            }
+        }
+    }
+
+    @Test
+    void smallPartsKeepTheirRowsAndOrder() throws Exception {
+        try (var query = new Query(0)) {
+            // In a table, and in a stream; each is more than one joined batch.
+            for (int count : new int[] {300_000, MANY}) {
+                var rows = query.rows(0);
+                for (int first = 0; first < count; first += 1_000) {
+                    rows.add(query.part(first, 1_000, Long.SIZE));
+                }
+                query.relations.add(rows);
+                assertThat(
+                                query.value(
+                                        "SELECT count_if(n = place - 1) FROM (SELECT n,"
+                                            + " row_number() OVER () AS place FROM temp.main.r)"))
+                        .isEqualTo("" + count);
             }
         }
     }
@@ -163,24 +182,24 @@ class FetchedRelationsTest {
                             new FetchedRows.Item("n", "BIGINT", 0));
             var rows = new FetchedRows(session, "r", items);
             for (int first = 0; first < count; first += PART_ROWS) {
-                rows.add(part(first, Long.SIZE));
+                rows.add(part(first, PART_ROWS, Long.SIZE));
             }
             return rows;
         }
 
-        Chunk part(int first, int bits) throws IOException {
+        Chunk part(int first, int count, int bits) throws IOException {
             var schema = new Schema(List.of(Field.nullable("x", new ArrowType.Int(bits, true))));
             var out = new ByteArrayOutputStream();
             try (var root = VectorSchemaRoot.create(schema, database.allocator());
                     var writer = new ArrowStreamWriter(root, null, out)) {
-                for (int row = 0; row < PART_ROWS; row++) {
+                for (int row = 0; row < count; row++) {
                     ((BaseIntVector) root.getVector(0))
                             .setWithPossibleTruncate(row, (long) first + row);
                 }
-                root.setRowCount(PART_ROWS);
+                root.setRowCount(count);
                 writer.writeBatch();
             }
-            return new Chunk(PART_ROWS, out.toByteArray());
+            return new Chunk(count, out.toByteArray());
         }
 
         String value(String sql) throws InterruptedException {

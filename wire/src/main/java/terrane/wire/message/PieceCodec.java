@@ -5,6 +5,7 @@ import terrane.core.bytes.ByteWriter;
 import terrane.core.bytes.CoreTypeCodec;
 import terrane.core.scan.MathFunction;
 import terrane.core.scan.Percentile;
+import terrane.core.scan.Periods;
 import terrane.core.scan.PieceRequest;
 import terrane.core.scan.PieceRequest.Partial;
 import terrane.core.scan.PieceRequest.Shape;
@@ -15,6 +16,9 @@ import terrane.core.scan.RowExpr;
 import terrane.core.scan.WindowBuckets;
 import terrane.core.scan.Windows;
 import terrane.core.table.ColumnType;
+import terrane.core.time.CalendarField;
+import terrane.core.time.CalendarSpans;
+import terrane.core.time.CalendarZone;
 
 import java.util.List;
 import java.util.Optional;
@@ -36,6 +40,11 @@ final class PieceCodec {
 
     /// Before the windows or the shape: see [PieceRequest#mayBeCutAgain].
     private static final int REFUSABLE = 14;
+
+    /// In the place of a shape's tag: a period follows, and then the first rows of groups.
+    private static final int TOP_OF_PERIODS = 15;
+
+    private static final int TOP_OF_COMPUTED = 16;
 
     private PieceCodec() {}
 
@@ -66,7 +75,11 @@ final class PieceCodec {
             out.u8(REFUSABLE);
         }
         piece.windows().ifPresent(windows -> windows(out, windows));
-        switch (piece.shape()) {
+        shape(out, piece.shape());
+    }
+
+    private static void shape(ByteWriter out, Shape shape) {
+        switch (shape) {
             case Shape.Grouped(var keys, var spans, var partials) -> {
                 out.u8(1).list(keys, PieceCodec::expression);
                 out.optional(spans, PieceCodec::spans);
@@ -77,7 +90,16 @@ final class PieceCodec {
                                         .list(p.operands(), PieceCodec::expression));
             }
             case Shape.Top top -> top(out.u8(top.ties() == Ties.ANY ? 2 : 6), top);
-            case Shape.TopOfGroups(var tagIds, var spans, var top, var labels)
+            case Shape.TopOfGroups groups when !groups.computed().isEmpty() -> {
+                if (groups.computed().size() == 1
+                        && groups.computed().getFirst() instanceof RowExpr.Period period) {
+                    period(out.u8(TOP_OF_PERIODS), period);
+                } else {
+                    out.u8(TOP_OF_COMPUTED).list(groups.computed(), PieceCodec::expression);
+                }
+                shape(out, groups.withComputed(List.of()));
+            }
+            case Shape.TopOfGroups(var tagIds, var spans, var top, var labels, _)
                     when !labels.isEmpty() -> {
                 out.u8(top.ties() == Ties.ANY ? 11 : 12)
                         .list(tagIds, (o, id) -> o.varint(id))
@@ -85,7 +107,7 @@ final class PieceCodec {
                 top(out, top);
                 out.list(labels, ByteWriter::string);
             }
-            case Shape.TopOfGroups(var tagIds, var spans, var top, _) -> {
+            case Shape.TopOfGroups(var tagIds, var spans, var top, _, _) -> {
                 boolean hasTies = top.ties() != Ties.ANY;
                 if (spans.isPresent()) {
                     spans(out.u8(hasTies ? 9 : 8), spans.get());
@@ -127,7 +149,31 @@ final class PieceCodec {
     }
 
     private static WindowBuckets buckets(ByteReader in) {
-        return new WindowBuckets(spans(in), constant(in, WindowBuckets.Kept.values()));
+        long length = in.signed();
+        var spans =
+                length == 0
+                        ? new CalendarSpans(
+                                constant(in, CalendarField.values()), in.signed(), zone(in))
+                        : new TimeSpans(length, in.signed(), in.signed());
+        return new WindowBuckets(spans, constant(in, WindowBuckets.Kept.values()));
+    }
+
+    /// Spans of a calendar have the length 0.
+    private static void buckets(ByteWriter out, WindowBuckets buckets) {
+        if (buckets.spans() instanceof CalendarSpans(var start, long unitsPerSecond, var zone)) {
+            zone(constant(out.signed(0), start).signed(unitsPerSecond), zone);
+        } else {
+            spans(out, (TimeSpans) buckets.spans());
+        }
+        constant(out, buckets.kept());
+    }
+
+    private static void zone(ByteWriter out, CalendarZone zone) {
+        out.string(zone.id()).signed(zone.rulesHash());
+    }
+
+    private static CalendarZone zone(ByteReader in) {
+        return new CalendarZone(in.string(), (int) in.signed());
     }
 
     private static void windows(ByteWriter out, Windows windows) {
@@ -141,11 +187,7 @@ final class PieceCodec {
         if (tag != WINDOWS) {
             out.list(windows.labels(), ByteWriter::string);
         }
-        windows.buckets()
-                .ifPresent(buckets -> {
-                    spans(out, buckets.spans());
-                    constant(out, buckets.kept());
-                });
+        windows.buckets().ifPresent(buckets -> buckets(out, buckets));
     }
 
     private static void function(ByteWriter out, Windows.Function function) {
@@ -201,8 +243,27 @@ final class PieceCodec {
                             in.optional(PieceCodec::spans),
                             top(in, tag == 12),
                             in.list(ByteReader::string));
+            case TOP_OF_PERIODS, TOP_OF_COMPUTED -> {
+                List<RowExpr> computed =
+                        tag == TOP_OF_PERIODS ? List.of(period(in, 0)) : expressions(in, 0);
+                int next = in.u8();
+                if (next >= TOP_OF_PERIODS
+                        || !(shape(in, next) instanceof Shape.TopOfGroups groups)) {
+                    throw in.corrupt("keys before the shape " + next);
+                }
+                yield groups.withComputed(computed);
+            }
             default -> throw in.corrupt("unknown shape " + tag);
         };
+    }
+
+    private static void period(ByteWriter out, RowExpr.Period period) {
+        period.periods()
+                .encode(out.list(period.keys(), PieceCodec::expression).varint(period.timeId()));
+    }
+
+    private static RowExpr.Period period(ByteReader in, int depth) {
+        return new RowExpr.Period(expressions(in, depth + 1), in.varint32(), Periods.decode(in));
     }
 
     private static void spans(ByteWriter out, TimeSpans spans) {
@@ -257,6 +318,11 @@ final class PieceCodec {
                             .bool(isReal)
                             .list(hashes, ByteWriter::i64)
                             .list(values, ByteWriter::i64);
+            case RowExpr.Period period -> period(out.u8(15), period);
+            case RowExpr.Calendar(var field, var time, long unitsPerSecond, var zone) -> {
+                expression(constant(out.u8(16), field), time);
+                zone(out.signed(unitsPerSecond), zone);
+            }
             case RowExpr.Draw(int timeId) -> out.u8(13).varint(timeId);
             case RowExpr.Label(var name) -> out.u8(9).string(name);
             case RowExpr.LabelTest(var label, var relation, var texts) ->
@@ -302,6 +368,13 @@ final class PieceCodec {
                             in.bool(),
                             in.list(ByteReader::i64),
                             in.list(ByteReader::i64));
+            case 15 -> period(in, depth);
+            case 16 ->
+                    new RowExpr.Calendar(
+                            constant(in, CalendarField.values()),
+                            expression(in, depth + 1),
+                            in.signed(),
+                            zone(in));
             default -> throw in.corrupt("unknown expression " + tag);
         };
     }

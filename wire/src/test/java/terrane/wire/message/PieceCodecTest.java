@@ -10,6 +10,7 @@ import terrane.core.bytes.ByteReader;
 import terrane.core.bytes.ByteWriter;
 import terrane.core.scan.MathFunction;
 import terrane.core.scan.Percentile;
+import terrane.core.scan.Periods;
 import terrane.core.scan.PieceRequest;
 import terrane.core.scan.RowExpr;
 import terrane.core.scan.ScanRequest;
@@ -17,11 +18,15 @@ import terrane.core.scan.TimeRange;
 import terrane.core.scan.WindowBuckets;
 import terrane.core.scan.Windows;
 import terrane.core.table.ColumnType;
+import terrane.core.time.CalendarField;
+import terrane.core.time.CalendarSpans;
+import terrane.core.time.CalendarZone;
 
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 class PieceCodecTest {
@@ -217,9 +222,63 @@ class PieceCodecTest {
                         List.of(5L)));
     }
 
+    @Test
+    void bytesOfPeriodsNeverChange() {
+        var bounds = new TreeMap<Long, long[]>();
+        bounds.put(-2L, new long[] {Long.MIN_VALUE, 5, Long.MAX_VALUE});
+        bounds.put(3L, new long[0]);
+        var period = new RowExpr.Period(List.of(new RowExpr.Stored(7)), 6, Periods.of(bounds));
+        String bytes =
+                "0f0104070602feffffffffffffff03ffffffffffffffffff01f5ffffffffffffffff01"
+                        + "f4ffffffffffffffff01030000000000000000";
+        checkFilters(bytes + "03", period);
+        var nearest =
+                new PieceRequest.Shape.TopOfGroups(
+                        List.of(7), new PieceRequest.Shape.Top(List.of(), 1));
+        checkPiece(bytes + "0401070001", List.of(), nearest.withComputed(List.of(period)));
+    }
+
+    @Test
+    void bytesOfCalendarsNeverChange() {
+        var zone = new CalendarZone("CET", -2);
+        var hour = new RowExpr.Calendar(CalendarField.HOUR, new RowExpr.Stored(6), 1, zone);
+        String bytes = "01100304060203434554" + "03";
+        checkFilters(bytes + "03", hour);
+        var first =
+                new PieceRequest.Shape.TopOfGroups(
+                        List.of(7), new PieceRequest.Shape.Top(List.of(), 1));
+        checkPiece("10" + bytes + "0401070001", List.of(), first.withComputed(List.of(hour)));
+        var days =
+                new WindowBuckets(
+                        new CalendarSpans(CalendarField.DATE, 1, zone), WindowBuckets.Kept.LAST);
+        var windows =
+                new Windows(List.of(1), List.of(), List.of(), true, List.of(), Optional.of(days));
+        checkPiece(
+                "0005020343455403" + "0203",
+                piece(List.of(), new PieceRequest.Shape.Filtered()).withWindows(windows));
+        assertThat(Arrays.toString(CalendarField.values()))
+                .startsWith(
+                        "[OFFSET, SECOND, MINUTE, HOUR, MINUTE_OF_DAY, "
+                                + "DATE, ISODOW, DAY, DAY_OF_YEAR, WEEK,"
+                                + " MONTH, YEAR, ISOYEAR, WEEK_START, MONTH_START, QUARTER_START,"
+                                + " YEAR_START");
+    }
+
     private static void checkFilters(String lastBytes, RowExpr... filters) {
+        checkPiece(lastBytes, List.of(filters), new PieceRequest.Shape.Filtered());
+    }
+
+    private static void checkPiece(
+            String lastBytes, List<RowExpr> filters, PieceRequest.Shape shape) {
+        checkPiece(lastBytes, piece(filters, shape));
+    }
+
+    private static PieceRequest piece(List<RowExpr> filters, PieceRequest.Shape shape) {
         var rows = new ScanRequest(List.of(1), new TimeRange(0, 9), List.of(), 1);
-        var piece = new PieceRequest(rows, List.of(filters), new PieceRequest.Shape.Filtered());
+        return new PieceRequest(rows, filters, shape);
+    }
+
+    private static void checkPiece(String lastBytes, PieceRequest piece) {
         var some =
                 (RegionRequest.Compute) new RandomMessages(1).message(RegionRequest.Compute.class);
         var request =

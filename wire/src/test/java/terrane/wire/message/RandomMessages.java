@@ -13,6 +13,7 @@ import terrane.core.partition.PartitionExpr;
 import terrane.core.partition.PartitionHash;
 import terrane.core.partition.PartitionRule;
 import terrane.core.repartition.Ancestry;
+import terrane.core.repartition.RepartitionOrder;
 import terrane.core.scan.PieceRequest;
 import terrane.core.scan.Predicate;
 import terrane.core.scan.RowExpr;
@@ -29,6 +30,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -51,9 +53,22 @@ final class RandomMessages {
                     RowExpr.MathCall.class,
                     RowExpr.Draw.class,
                     RowExpr.Lookup.class,
+                    RowExpr.Period.class,
+                    RowExpr.Calendar.class,
+                    RepartitionOrder.ByHash.class,
                     RegionRequest.Compute.class,
                     PartitionExpr.HashRange.class,
                     Predicate.InShare.class);
+
+    /// The golden file has only so many; PieceCodecTest has the later ones.
+    private static final Map<Class<?>, Integer> KNOWN_COMPONENTS =
+            Map.of(
+                    PieceRequest.class,
+                    3,
+                    PieceRequest.Shape.Top.class,
+                    2,
+                    PieceRequest.Shape.TopOfGroups.class,
+                    4);
 
     private long state;
 
@@ -183,10 +198,8 @@ final class RandomMessages {
             return new PartitionHash(
                     (int) value(int.class, depth + 1), (boolean) value(boolean.class, depth + 1));
         }
-        // The golden file has the components of level 6; PieceCodecTest has the later ones.
-        int known = type == PieceRequest.class ? 3 : type == PieceRequest.Shape.Top.class ? 2 : -1;
         var all = type.getRecordComponents();
-        var components = known < 0 ? all : Arrays.copyOf(all, known);
+        var components = Arrays.copyOf(all, KNOWN_COMPONENTS.getOrDefault(type, all.length));
         var types = Arrays.stream(components).map(RecordComponent::getType).toArray(Class[]::new);
         var values =
                 Arrays.stream(components).map(c -> value(c.getGenericType(), depth + 1)).toArray();

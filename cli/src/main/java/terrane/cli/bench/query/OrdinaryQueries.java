@@ -92,6 +92,13 @@ public final class OrdinaryQueries {
             weighted-join: SELECT region, sum(usage_user * usage_system / peak) FROM %1$s JOIN \
               (SELECT hostname, max(usage_idle) + 1 AS peak FROM %1$s GROUP BY 1) USING (hostname) \
               GROUP BY region
+            as-of: SELECT avg(a.usage_user - b.usage_user) FROM %1$s a ASOF JOIN %1$s b ON \
+              a.hostname = b.hostname AND a.greptime_timestamp > b.greptime_timestamp WHERE \
+              a.usage_user > 99 AND a.usage_system > 99
+            after-peaks: SELECT c.region, avg(c.usage_idle) FROM (SELECT hostname, \
+              min(greptime_timestamp) AS peak FROM %1$s WHERE usage_user > 90 GROUP BY 1) p JOIN \
+              %1$s c ON c.hostname = p.hostname AND c.greptime_timestamp BETWEEN peak AND peak + \
+              INTERVAL 4 HOUR GROUP BY 1
             logarithms: SELECT region, exp(avg(ln(1 + usage_user * usage_idle))) FROM %1$s GROUP \
               BY region
             random-rows: SELECT * FROM %1$s ORDER BY random() LIMIT 100

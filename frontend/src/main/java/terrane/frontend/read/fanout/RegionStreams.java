@@ -30,6 +30,7 @@ public final class RegionStreams<R extends Reply> implements AutoCloseable {
     private final List<LeaderHint> regions;
     private final Function<LeaderHint, Request<R>> requests;
     private final int openMax;
+    private final Optional<Function<LeaderHint, ReplyStream<R>>> detour;
 
     /// Of the region at [#place] and those behind it.
     private final Deque<ReplyStream<R>> open = new ArrayDeque<>();
@@ -52,7 +53,9 @@ public final class RegionStreams<R extends Reply> implements AutoCloseable {
             Client client,
             List<LeaderHint> regions,
             int openMax,
-            Function<LeaderHint, Request<R>> requests) {
+            Function<LeaderHint, Request<R>> requests,
+            Optional<Function<LeaderHint, ReplyStream<R>>> detour) {
+        this.detour = detour;
         this.client = client;
         this.regions = regions;
         this.requests = requests;
@@ -67,9 +70,33 @@ public final class RegionStreams<R extends Reply> implements AutoCloseable {
             int openMax,
             Function<LeaderHint, Request<R>> requests)
             throws InterruptedException {
-        var streams = new RegionStreams<>(client, regions, openMax, requests);
+        return new RegionStreams<>(client, regions, openMax, requests, Optional.empty()).start();
+    }
+
+    /// As [#open], for a caller that passes replies on at once, and so cannot begin again.
+    ///
+    /// @param detour gives the replies of a region that is no longer at its leader
+    public static <R extends Reply> RegionStreams<R> following(
+            Client client,
+            List<LeaderHint> regions,
+            int openMax,
+            Function<LeaderHint, Request<R>> requests,
+            Function<LeaderHint, ReplyStream<R>> detour)
+            throws InterruptedException {
+        return new RegionStreams<>(client, regions, openMax, requests, Optional.of(detour)).start();
+    }
+
+    /// As [#following], but it asks all regions at once, and blocks until each has replied. A
+    /// region that has replied sends all of its rows, also if it moves afterwards.
+    public static <R extends Reply> RegionStreams<R> accepted(
+            Client client, List<LeaderHint> regions, Function<LeaderHint, Request<R>> requests)
+            throws InterruptedException {
+        var streams = open(client, regions, regions.size(), requests);
         try {
-            streams.send();
+            for (int i = 0; i < regions.size(); i++) {
+                var first = streams.open.getFirst().next();
+                streams.open.addLast(new Peeked<>(first, streams.open.removeFirst()));
+            }
             return streams;
         } catch (InterruptedException | RuntimeException e) {
             streams.close();
@@ -77,10 +104,66 @@ public final class RegionStreams<R extends Reply> implements AutoCloseable {
         }
     }
 
+    /// A stream whose first reply has been read.
+    private static final class Peeked<R extends Reply> implements ReplyStream<R> {
+        private final ReplyStream<R> rest;
+        private final Optional<R> first;
+        private boolean hasBegun;
+
+        Peeked(Optional<R> first, ReplyStream<R> rest) {
+            this.first = first;
+            this.rest = rest;
+        }
+
+        @Override
+        public Optional<R> next() throws InterruptedException {
+            if (hasBegun) {
+                return rest.next();
+            }
+            hasBegun = true;
+            return first;
+        }
+
+        @Override
+        public void close() {
+            rest.close();
+        }
+    }
+
+    private RegionStreams<R> start() throws InterruptedException {
+        try {
+            send();
+            return this;
+        } catch (InterruptedException | RuntimeException e) {
+            close();
+            throw e;
+        }
+    }
+
     private void send() throws InterruptedException {
         while (open.size() < openLimit && place + open.size() < regions.size()) {
             var leader = regions.get(place + open.size());
-            open.add(client.stream(leader, requests.apply(leader)));
+            try {
+                open.add(client.stream(leader, requests.apply(leader)));
+            } catch (TerraneException e) {
+                if (detour.isEmpty()) {
+                    throw e;
+                }
+                open.add(new Failed<>(e));
+            }
+        }
+    }
+
+    /// Keeps the failure of a request until it is its region's turn.
+    private record Failed<R extends Reply>(TerraneException failure) implements ReplyStream<R> {
+        @Override
+        public Optional<R> next() {
+            throw failure;
+        }
+
+        @Override
+        public void close() {
+            // Nothing was opened.
         }
     }
 
@@ -88,7 +171,7 @@ public final class RegionStreams<R extends Reply> implements AutoCloseable {
     public Optional<R> next() throws InterruptedException {
         while (!open.isEmpty()) {
             // Before the first region has replied, nothing is lost if the caller begins again.
-            var reply = hasReplied || place == 0 ? open.getFirst().next() : firstReply();
+            var reply = hasReplied || place == 0 ? open.getFirst().next() : firstReplyOrDetour();
             hasReplied = reply.isPresent();
             if (hasReplied) {
                 return reply;
@@ -104,6 +187,29 @@ public final class RegionStreams<R extends Reply> implements AutoCloseable {
     /// Of the reply that [#next] has just returned.
     public LeaderHint region() {
         return regions.get(place);
+    }
+
+    private Optional<R> firstReplyOrDetour() throws InterruptedException {
+        try {
+            return firstReply();
+        } catch (TerraneException e) {
+            if (detour.isEmpty() || !isElsewhere(e)) {
+                throw e;
+            }
+            open.removeFirst().close();
+            open.addFirst(detour.get().apply(region()));
+            return open.getFirst().next();
+        }
+    }
+
+    /// Whether the region has moved, was replaced, or has lost its datanode.
+    private static boolean isElsewhere(TerraneException e) {
+        return e.code() == ErrorCode.REGION_NOT_FOUND
+                || e instanceof TerraneException.NotLeader
+                || ((e instanceof TerraneException.Unavailable
+                                || e instanceof TerraneException.Uncertain)
+                        && e.code() != ErrorCode.OVERLOADED
+                        && e.code() != ErrorCode.TIMED_OUT);
     }
 
     private Optional<R> firstReply() throws InterruptedException {

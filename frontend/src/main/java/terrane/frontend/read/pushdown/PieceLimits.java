@@ -15,9 +15,15 @@ import terrane.query.plan.CutSelect;
 /// @param limitsGroups whether regions are asked to give up at many small groups of series
 /// @param limitsLastRows see [LastRowPiece#FEW]
 /// @param limitsBuckets see [PieceRequest#mayBeCutAgain]
+/// @param takesPeriods see [terrane.core.FormatLevel#PERIODS]
 public record PieceLimits(
-        long rowsMax, boolean limitsGroups, boolean limitsLastRows, boolean limitsBuckets) {
-    public static final PieceLimits NONE = new PieceLimits(Long.MAX_VALUE, false, false, false);
+        long rowsMax,
+        boolean limitsGroups,
+        boolean limitsLastRows,
+        boolean limitsBuckets,
+        boolean takesPeriods) {
+    public static final PieceLimits NONE =
+            new PieceLimits(Long.MAX_VALUE, false, false, false, false);
 
     /// Why a query ends at [#rowsMax].
     public static final String EXCEEDED =
@@ -43,12 +49,18 @@ public record PieceLimits(
                 select.isNarrowedLate() || select.hasWindows() ? NARROWED_ROWS_MAX : ROWS_MAX,
                 hasOneReader || select.pieces().size() > 1,
                 false,
+                false,
                 false);
     }
 
     /// For a statement that may be cut again.
-    public PieceLimits ofFirstCut(boolean mayHaveBuckets) {
-        return new PieceLimits(rowsMax, limitsGroups, true, mayHaveBuckets);
+    public PieceLimits ofFirstCut(boolean mayHaveLastRows, boolean mayHaveBuckets) {
+        return new PieceLimits(
+                rowsMax, limitsGroups, mayHaveLastRows, mayHaveBuckets, takesPeriods);
+    }
+
+    public PieceLimits withPeriods(boolean areTaken) {
+        return new PieceLimits(rowsMax, limitsGroups, limitsLastRows, limitsBuckets, areTaken);
     }
 
     /// What a region is asked.
@@ -68,6 +80,9 @@ public record PieceLimits(
     /// Regions refuse percentiles long before they must, so only if buckets will do.
     private static boolean mayRefuse(CutSelect.Piece piece) {
         var request = piece.request();
+        if (request.hasPeriodGroups()) {
+            return false;
+        }
         if (!request.hasRanks()) {
             return true;
         }

@@ -72,7 +72,17 @@ public final class RegionPieces implements PieceSource.Parts {
             Map<String, List<LeaderHint>> leaders,
             PieceLimits limits,
             RegionStreams.Client client) {
-        return pieces -> new RegionPieces(leaders, pieces, limits, client);
+        return new PieceSource() {
+            @Override
+            public Parts compute(List<CutSelect.Piece> pieces) throws InterruptedException {
+                return new RegionPieces(leaders, pieces, limits, client);
+            }
+
+            @Override
+            public boolean takesPeriods() {
+                return limits.takesPeriods();
+            }
+        };
     }
 
     private static boolean hasLabels(CutSelect.Piece piece) {

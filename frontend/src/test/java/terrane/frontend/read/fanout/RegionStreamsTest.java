@@ -40,6 +40,7 @@ class RegionStreamsTest {
     /// By the number of a region, how often it is refused, and after how many of its two replies.
     private final Map<Integer, Integer> refusals = new HashMap<>();
 
+    private final Set<Integer> unreachable = new HashSet<>();
     private int repliesBeforeRefusal;
     private boolean hasJustRefused;
 
@@ -86,6 +87,9 @@ class RegionStreamsTest {
                 Address to, Request<R> request, Duration atMost) {
             assertThat(open).hasSizeLessThan(hasJustRefused ? 1 : 8);
             hasJustRefused = false;
+            if (unreachable.contains(to.port() - 1)) {
+                throw TerraneException.unavailable(ErrorCode.NOT_READY, "connection refused");
+            }
             var replies = new Replies(to.port() - 1);
             open.add(replies);
             return (ReplyStream<R>) replies;
@@ -114,6 +118,54 @@ class RegionStreamsTest {
         refusals.putAll(Map.of(1, 3, 2, 1, 25, 20, 39, 1));
         readAll();
         assertThat(received).isEqualTo(IntStream.range(0, 80).mapToObj(i -> i / 2).toList());
+    }
+
+    @Test
+    void aRegionWhoseDatanodeIsGoneIsFollowed() throws InterruptedException {
+        unreachable.addAll(List.of(3, 30));
+        var client =
+                new RegionStreams.Client(new Datanodes(), new SleepClock(), Duration.ofMinutes(1));
+        var followed = new ArrayList<Integer>();
+        try (var streams =
+                RegionStreams.<Reply>following(
+                        client,
+                        regions,
+                        8,
+                        RegionStreamsTest::anyRequest,
+                        leader -> {
+                            followed.add(regions.indexOf(leader));
+                            return new Replies(followed.getLast());
+                        })) {
+            while (streams.next().isPresent()) {
+                received.add(regions.indexOf(streams.region()));
+            }
+        }
+        assertThat(followed).containsExactly(3, 30);
+        assertThat(received).isEqualTo(IntStream.range(0, 80).mapToObj(i -> i / 2).toList());
+    }
+
+    @Test
+    void nothingIsPassedOnBeforeAllRegionsHaveAccepted() throws InterruptedException {
+        var client =
+                new RegionStreams.Client(new Datanodes(), new SleepClock(), Duration.ofMinutes(1));
+        var three = regions.subList(0, 3);
+        try (var streams = RegionStreams.accepted(client, three, RegionStreamsTest::anyRequest)) {
+            while (streams.next().isPresent()) {
+                received.add(regions.indexOf(streams.region()));
+            }
+        }
+        assertThat(received).containsExactly(0, 0, 1, 1, 2, 2);
+
+        refusals.put(2, 1);
+        assertThatThrownBy(
+                        () -> RegionStreams.accepted(client, three, RegionStreamsTest::anyRequest))
+                .hasMessageContaining("too many queries");
+        assertThat(open).isEmpty();
+    }
+
+    @SuppressWarnings("unchecked") // the test does not look into replies
+    private static Request<Reply> anyRequest(LeaderHint leader) {
+        return (Request<Reply>) (Request<?>) new RegionRequest.Describe(leader.region());
     }
 
     @Test

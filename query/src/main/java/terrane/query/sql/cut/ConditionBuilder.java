@@ -97,7 +97,7 @@ final class ConditionBuilder {
         return conditions.reduce((a, b) -> RowExprBuilder.small(operation.of(a, b))).orElseThrow();
     }
 
-    /// A column of texts, also in lower case, or a label.
+    /// A column of texts, also in lower case, a label, or the name of a day or month.
     private interface Text {
         RowExpr test(TextRelation relationTo, List<String> others);
     }
@@ -144,7 +144,16 @@ final class ConditionBuilder {
     }
 
     private Optional<Text> text(Expr operand) {
-        return lowered(operand).or(() -> storedText(operand));
+        return lowered(operand).or(() -> storedText(operand)).or(() -> name(operand));
+    }
+
+    private Optional<Text> name(Expr operand) {
+        return values.name(operand)
+                .map(name ->
+                        (to, others) -> {
+                            unless(to == TextRelation.EQUAL, "the scan only compares such names");
+                            return name.isOneOf(others);
+                        });
     }
 
     private Optional<Text> storedText(Expr operand) {
@@ -237,14 +246,32 @@ final class ConditionBuilder {
         return !operand.is(Kind.CONSTANT) && values.times().isInterval(operand);
     }
 
+    /// A literal that is a DATE beside one.
+    private static boolean isBareDay(Expr operand) {
+        return operand.text().filter(text -> text.matches("\\d{4}-\\d\\d-\\d\\d")).isPresent();
+    }
+
+    /// A literal that is a TIME beside one.
+    private static boolean isBareClock(Expr operand) {
+        return operand.text().filter(text -> text.matches("\\d\\d?:\\d\\d(:[\\d.]+)?")).isPresent();
+    }
+
     private ScanType common(List<Expr> operands) {
         var types =
                 operands.stream()
-                        .filter(each -> !Trees.isNull(each))
+                        .filter(each ->
+                                !Trees.isNull(each) && !isBareDay(each) && !isBareClock(each))
                         .map(each ->
                                 each.digits().isPresent() ? ScanType.BIGINT : values.type(each))
                         .toList();
         unless(!types.isEmpty(), "nulls are compared");
+        var families = types.stream().map(ScanType::family).distinct().toList();
+        unless(
+                (operands.stream().noneMatch(ConditionBuilder::isBareDay)
+                                || families.equals(List.of(ScanType.Family.DATE)))
+                        && (operands.stream().noneMatch(ConditionBuilder::isBareClock)
+                                || families.equals(List.of(ScanType.Family.TIME_OF_DAY))),
+                "a text is compared with something else");
         return types.stream().reduce(types.getFirst(), ScanType::comparedWith);
     }
 

@@ -49,6 +49,7 @@ final class CutParts {
     void add(Cut cut, List<ScanConstants.Late> constants, CommonTables visible) {
         unless(found.size() < PIECES_MAX, "it mentions more than %d tables".formatted(PIECES_MAX));
         cut.changes().forEach(Runnable::run);
+        filters.replaceAll(each -> each.mention().isAt(cut.mention()) ? each.afterCut() : each);
         String relation = "__piece_" + found.size();
         cut.mention().readTemporary(relation);
         found.add(new Found(relation, cut, constants, visible));
@@ -80,7 +81,7 @@ final class CutParts {
         var shared = new SharedResults();
         for (var each : found) {
             for (var late : each.constants()) {
-                if (!late.isLookup()) {
+                if (!late.readsPartner()) {
                     shared.shareReadBy(late.query().node(), each.visible());
                 } else if (!FlatRelation.isRepeatable(late.query().from(), functions)) {
                     shared.share(late.query().from(), each.visible());
@@ -186,14 +187,14 @@ final class CutParts {
         var givens = new ArrayList<ConstantQuery>();
         for (var late : piece.constants()) {
             var query = printer.apply(piece.visible().aroundCut(late.query()));
-            givens.add(new ConstantQuery(query, late.meaning()));
+            givens.add(new ConstantQuery(query, late.meaning(), true));
         }
         var conditions = new ArrayList<>(cut.request().filters());
         for (var filter : filters) {
             if (filter.mention().isAt(cut.mention())) {
                 conditions.add(new RowExpr.Given(givens.size()));
                 var query = printer.apply(filter.visible().aroundCut(filter.query()));
-                givens.add(new ConstantQuery(query, filter.meaning()));
+                givens.add(new ConstantQuery(query, filter.meaning(), filter.isOfSmaller()));
             }
         }
         return new CutSelect.Piece(

@@ -6,11 +6,13 @@ import terrane.core.scan.PieceRequest;
 import terrane.core.scan.RowExpr;
 import terrane.core.scan.Windows;
 import terrane.core.table.Column;
+import terrane.core.time.CalendarField;
 import terrane.query.sql.cut.relation.CutScope;
 import terrane.query.sql.cut.relation.FlatRelation;
 import terrane.query.sql.cut.relation.LabelReads;
 import terrane.query.sql.cut.relation.ScanAbility;
 import terrane.query.sql.cut.relation.Trees;
+import terrane.query.sql.cut.time.BucketFinder;
 import terrane.query.sql.cut.time.GrainFinder;
 import terrane.query.sql.cut.time.TimeGrain;
 import terrane.query.sql.tree.Expr;
@@ -33,6 +35,7 @@ final class GroupKeys {
     private final CutScope scope;
     private final RowExprBuilder builder;
     private final GrainFinder grains;
+    private final BucketFinder buckets;
     private final Set<RowExpr> keys = new LinkedHashSet<>();
     private final Set<Integer> columnIds = new TreeSet<>();
     private Optional<TimeGrain> grain = Optional.empty();
@@ -43,6 +46,7 @@ final class GroupKeys {
         this.scope = scope;
         this.builder = builder;
         this.grains = new GrainFinder(relation, scope.binder(), builder::sqlType);
+        this.buckets = new BucketFinder(relation, scope.binder(), builder::sqlType);
     }
 
     /// Gives a resolved expression one value in each group.
@@ -78,20 +82,55 @@ final class GroupKeys {
             columns.forEach(this::add); // the parameters of a lambda may look like columns
             return;
         }
-        var found = grains.find(expression);
-        if (found.isPresent()) {
-            add(found.get());
+        var period = builder.period(expression);
+        if (period.isPresent()) {
+            add(period.get());
             return;
         }
-        // A constant of the clock or of a subquery would be computed twice, with two results.
-        boolean isFixed =
-                Trees.parts(expression)
-                        .noneMatch(part -> part.is(Kind.SUBQUERY) || Trees.isClock(part));
+        var found = grains.find(expression);
         var key =
-                isFixed
-                        ? builder.attempt(() -> builder.build(expression), _ -> {})
-                        : Optional.<RowExpr>empty();
-        key.ifPresentOrElse(this::add, () -> expression.operands().forEach(this::divide));
+                found.isPresent()
+                        ? Optional.<RowExpr>empty()
+                        : builder.withoutTimes(() -> computed(expression));
+        var fields = key.map(List::of).orElseGet(() -> calendarKeys(expression));
+        if (!fields.isEmpty()) {
+            fields.forEach(this::add);
+        } else if (found.isPresent()) {
+            add(found.get());
+        } else {
+            expression.operands().forEach(this::divide);
+        }
+    }
+
+    /// A subquery would be computed twice, maybe with two results.
+    private Optional<RowExpr> computed(Expr expression) {
+        return Trees.parts(expression).noneMatch(part -> part.is(Kind.SUBQUERY))
+                ? builder.attempt(() -> builder.build(expression), _ -> {})
+                : Optional.empty();
+    }
+
+    /// Spans would be finer than such keys: a year has 24 hours of the day, and 8,760 spans.
+    private List<RowExpr> calendarKeys(Expr expression) {
+        if (expression.has(Kind.SUBQUERY)
+                || relation.hasForeignName(expression)
+                || buckets.find(expression).isPresent()) {
+            return List.of();
+        }
+        return builder.attempt(
+                        () -> {
+                            var key = builder.build(expression);
+                            unless(key.parts().anyMatch(GroupKeys::isCoarse), "spans do as well");
+                            return List.of(key);
+                        },
+                        _ -> {})
+                .or(() -> builder.attempt(() -> builder.times().deciding(expression), _ -> {}))
+                .orElse(List.of());
+    }
+
+    /// A local time has as many values as the time.
+    private static boolean isCoarse(RowExpr part) {
+        return part instanceof RowExpr.Calendar calendar
+                && calendar.field() != CalendarField.OFFSET;
     }
 
     boolean hasOnlyTags(Expr expression) {
@@ -138,7 +177,7 @@ final class GroupKeys {
         return grain.map(each -> each.spans(type));
     }
 
-    /// The keys of groups of first rows, besides the [#labels].
+    /// The keys of groups of first rows, besides the [#labels] and those [#ofCalendar].
     ///
     /// @return empty if a key is computed, or is a field and the scan takes only tags
     Optional<List<Integer>> keyColumnIds() {
@@ -146,6 +185,7 @@ final class GroupKeys {
                 keys.stream()
                         .allMatch(key ->
                                 key instanceof RowExpr.Label
+                                        || isOfCalendar(key)
                                         || (key instanceof RowExpr.Stored(int id)
                                                 && canPartition(id)));
         return Optional.of(
@@ -154,6 +194,15 @@ final class GroupKeys {
                                 .flatMap(RowExpr::columnIds)
                                 .toList())
                 .filter(_ -> areColumns);
+    }
+
+    private boolean isOfCalendar(RowExpr key) {
+        int timeId = relation.scan().table().schema().timeIndex().id();
+        return key.readsCalendar() && key.columnIds().allMatch(id -> id == timeId);
+    }
+
+    List<RowExpr> ofCalendar() {
+        return keys.stream().filter(this::isOfCalendar).toList();
     }
 
     private boolean canPartition(int columnId) {

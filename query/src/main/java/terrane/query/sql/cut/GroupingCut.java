@@ -5,10 +5,13 @@ import static terrane.query.plan.OtherQueryException.unless;
 import terrane.core.scan.RowExpr.Operation;
 import terrane.core.table.Column;
 import terrane.query.plan.CutSelect;
+import terrane.query.sql.cut.relation.Comparison;
 import terrane.query.sql.cut.relation.CutScope;
+import terrane.query.sql.cut.relation.ScanAbility;
 import terrane.query.sql.cut.relation.SizeGuess;
 import terrane.query.sql.cut.relation.SketchCall;
 import terrane.query.sql.cut.relation.Trees;
+import terrane.query.sql.narrow.ShiftedTime;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.Expr.Kind;
 import terrane.query.sql.tree.FunctionKinds;
@@ -82,6 +85,11 @@ final class GroupingCut {
         var filter = new ScanFilter(relation, source.conditions(), scope, builder);
         filter.takeDraw(source);
         var joinKeys = source.joinKeys(scope);
+        unless(
+                scope.ability() != ScanAbility.JOINED_ROWS
+                        || Stream.concat(joinKeys.stream(), filter.others().stream())
+                                .noneMatch(this::joinsByTime),
+                "a join by its time makes too many groups");
         filter.othersBeside(select.from()).forEach(keys::require);
         if (Trees.isAggregating(select, scope.functions())) {
             cutGroups();
@@ -114,6 +122,18 @@ final class GroupingCut {
                         .map(reason -> "DuckDB tests a condition for each group: " + reason)
                         .orElse("DuckDB combines its groups"),
                 Optional.empty());
+    }
+
+    /// @param resolved a condition, or a column of USING
+    private boolean joinsByTime(Expr resolved) {
+        var relation = source.relation();
+        var time = Optional.of(relation.scan().table().schema().timeIndex());
+        return relation.stored(resolved).equals(time)
+                || Trees.conjuncts(resolved)
+                        .filter(relation::hasForeignName)
+                        .flatMap(each -> Comparison.within(each).stream())
+                        .flatMap(each -> ShiftedTime.of(each.subject().node()).stream())
+                        .anyMatch(each -> relation.stored(Expr.of(each.column())).equals(time));
     }
 
     /// Lets the scan find each row's one partner, if nothing but its lookups reads that. The groups

@@ -9,13 +9,16 @@ import terrane.query.plan.CutSelect.Meaning;
 import terrane.query.plan.OtherQueryException;
 import terrane.query.sql.analyze.SqlType;
 import terrane.query.sql.cut.lookup.JoinLookups;
+import terrane.query.sql.cut.lookup.JoinPeriods;
 import terrane.query.sql.cut.lookup.LookupPartner;
 import terrane.query.sql.cut.math.MathCalls;
+import terrane.query.sql.cut.math.Rounding;
 import terrane.query.sql.cut.relation.CutScope;
 import terrane.query.sql.cut.relation.FlatRelation;
 import terrane.query.sql.cut.relation.LabelReads;
 import terrane.query.sql.cut.relation.ScanAbility;
 import terrane.query.sql.cut.relation.Trees;
+import terrane.query.sql.cut.time.CalendarCalls;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.Expr.Kind;
 import terrane.query.sql.tree.QueryNode;
@@ -43,6 +46,7 @@ final class RowExprBuilder {
     private final ConditionBuilder conditions;
     private final TimeExprBuilder times;
     private final IdentityHashMap<JsonNode, SqlType> types = new IdentityHashMap<>();
+    private boolean computesTimes = true;
 
     RowExprBuilder(FlatRelation relation, CutScope scope) {
         this(relation, scope, Optional.empty());
@@ -53,8 +57,27 @@ final class RowExprBuilder {
         this.relation = relation;
         this.scope = scope;
         this.constants = new ScanConstants(scope);
-        this.times = new TimeExprBuilder(this, relation, constants);
+        this.times = new TimeExprBuilder(this, relation, constants, scope);
         this.conditions = new ConditionBuilder(this, relation, constants, scope);
+    }
+
+    /// Refuses days, buckets, other parts of a time, and its shifts. Groups and partitions have
+    /// spans of time for them, and an order by them has intervals; both read less.
+    <T> T withoutTimes(Supplier<T> build) {
+        boolean before = computesTimes;
+        computesTimes = false;
+        try {
+            return build.get();
+        } finally {
+            computesTimes = before;
+        }
+    }
+
+    /// The name of a day or month, if the scan can tell it.
+    Optional<CalendarCalls.Name> name(Expr operand) {
+        return computesTimes && operand.is(Kind.FUNCTION) && !constants.isConstant(operand)
+                ? times.name(operand)
+                : Optional.empty();
     }
 
     TimeExprBuilder times() {
@@ -177,6 +200,10 @@ final class RowExprBuilder {
         if (found.isPresent()) {
             return lookUp(found.get().partner(), found.get().name(), type);
         }
+        var ofTime = computesTimes ? times.build(expression, type) : Optional.<RowExpr>empty();
+        if (ofTime.isPresent()) {
+            return ofTime.get();
+        }
         if (expression.is(Kind.CAST) && !expression.isTryCast()) {
             return build(expression.child(), type);
         }
@@ -215,6 +242,19 @@ final class RowExprBuilder {
         return lookUp(partner, scope.binder().parse("row_number() OVER ()"), ScanType.BIGINT);
     }
 
+    /// For a resolved comparison of the time with a joined relation: a key of groups within which
+    /// it has one result for each partner.
+    Optional<RowExpr> period(Expr comparison) {
+        return lookups.flatMap(all -> JoinPeriods.of(comparison, relation, all))
+                .map(found -> {
+                    var keys =
+                            found.partner().keys().stream()
+                                    .flatMap(
+                                            key -> attempt(() -> lookupKey(key), _ -> {}).stream());
+                    return constants.period(found, keys.toList());
+                });
+    }
+
     private RowExpr lookUp(LookupPartner partner, Expr value, ScanType type) {
         return constants.lookup(
                 partner, partner.keys().stream().map(this::lookupKey).toList(), value, type);
@@ -234,7 +274,7 @@ final class RowExprBuilder {
         boolean isBucket = JoinLookups.isBucket(own);
         var type = type(isBucket ? own.argument(1) : own).comparedWith(ScanType.of(key.type()));
         unless(!type.isReal(), "a join is by a fraction");
-        var value = isBucket ? times.bucket(own, type, scope.binder()) : build(own, type);
+        var value = isBucket ? times.bucket(own, type) : build(own, type);
         return new ScanConstants.Key(value, key.other(), Optional.of(type));
     }
 

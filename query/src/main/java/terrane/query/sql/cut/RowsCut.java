@@ -37,6 +37,9 @@ final class RowsCut {
     /// The scan looks for a row's equals among so many one after the other.
     private static final int RANKS_MAX = 1_000;
 
+    /// The first rows of shorter spans would be most rows. Zones differ by multiples of it.
+    private static final int SPAN_SECONDS_MIN = 900;
+
     private final SelectSource source;
     private final QueryNode select;
     private final CutScope scope;
@@ -114,7 +117,7 @@ final class RowsCut {
         var window = RowNumbers.onlyWindow(select);
         if (window.isPresent() || isDistinctOn()) {
             unless(!source.isJoined(), "a join needs its rows");
-            unless(conditions.isEmpty(), "DuckDB tests a condition");
+            unless(conditions.stream().allMatch(this::mayPartition), "DuckDB tests a condition");
         }
         Trees.results(select).stream()
                 .filter(each -> !each.isPlainStar())
@@ -131,7 +134,7 @@ final class RowsCut {
                                         source.mayAggregateRows(part.node(), scope.functions())),
                 "a subquery may aggregate its rows");
         if (window.isPresent()) {
-            return numbered(window.get());
+            return numbered(window.get(), conditions);
         }
         unless(!select.node().has("qualify"), "QUALIFY needs all rows");
         var orders =
@@ -144,7 +147,7 @@ final class RowsCut {
                             .orElseThrow()
                             .path("distinct_on_targets");
             var groups = targets.valueStream().map(each -> named(Expr.of(each))).toList();
-            return ofGroups(groups, keys(orders, valueOf, groups), 1, Ties.ANY);
+            return ofGroups(finer(groups, conditions), keys(orders, valueOf, groups), 1, Ties.ANY);
         }
         var all = orders.toList();
         var ofTags = all.stream().map(valueOf).filter(this::isFunctionOfTags).toList();
@@ -162,6 +165,27 @@ final class RowsCut {
         }
         var groups = Stream.concat(deciding(conditions).stream(), ofTags.stream()).toList();
         return ofGroups(groups, keys, count.orElseThrow(), Ties.ANY);
+    }
+
+    /// Whether a condition has one result for long spans of each series.
+    private boolean mayPartition(Expr condition) {
+        var relation = source.relation();
+        if (relation.hasForeignName(condition)
+                || relation.storedIn(condition).stream()
+                        .anyMatch(column -> column.semantic() == Column.Semantic.FIELD)) {
+            return false;
+        }
+        var keys = new GroupKeys(relation, scope, builder);
+        keys.require(condition);
+        long unitsPerSecond = relation.scan().table().schema().timeIndex().type().unitsPerSecond();
+        return keys.spans().stream()
+                .allMatch(spans -> spans.length() / unitsPerSecond >= SPAN_SECONDS_MIN);
+    }
+
+    /// The rows of such a partition meet the conditions together or not at all, so the first ones
+    /// of each include the first that meet them.
+    private static List<Expr> finer(List<Expr> partitions, List<Expr> conditions) {
+        return Stream.concat(partitions.stream(), conditions.stream()).toList();
     }
 
     /// Whether a key reads only tags, but the scan cannot compute it. Then the first rows for each
@@ -183,7 +207,7 @@ final class RowsCut {
             for (var order : modifier.path("orders")) {
                 var key = named(Expr.of(order.path("expression")));
                 var value = source.relation().written(key);
-                if (!Trees.isFixed(value, scope.functions())
+                if (!Trees.isStable(value, scope.functions())
                         || source.relation().hasForeignName(key)) {
                     return Optional.empty();
                 }
@@ -223,7 +247,7 @@ final class RowsCut {
                 && !Trees.isAggregating(select, scope.functions());
     }
 
-    private Shape numbered(Expr window) {
+    private Shape numbered(Expr window, List<Expr> conditions) {
         var bound = RowNumbers.bound(window, select, source.relation());
         var ties =
                 switch (window.function()) {
@@ -247,7 +271,7 @@ final class RowsCut {
                         window.node().path("orders").valueStream(),
                         order -> source.resolve(Expr.of(order.path("expression"))),
                         partitions);
-        return ofGroups(partitions, keys, bound.orElseThrow(), ties);
+        return ofGroups(finer(partitions, conditions), keys, bound.orElseThrow(), ties);
     }
 
     /// Leaves out those that have one value in a group, which the scan may not be able to compute.
@@ -280,9 +304,10 @@ final class RowsCut {
                         ties);
         var spans = groupKeys.spans();
         var labels = groupKeys.labels();
-        return ids.isEmpty() && spans.isEmpty() && labels.isEmpty()
+        var ofCalendar = groupKeys.ofCalendar();
+        return ids.isEmpty() && spans.isEmpty() && labels.isEmpty() && ofCalendar.isEmpty()
                 ? top
-                : new Shape.TopOfGroups(ids, spans, top, labels);
+                : new Shape.TopOfGroups(ids, spans, top, labels, ofCalendar);
     }
 
     /// Resolves a part of ORDER BY or DISTINCT ON, where an alias hides a column.
@@ -325,7 +350,7 @@ final class RowsCut {
         var text = source.relation().stored(value).filter(column -> column.type().isText());
         return new SortKey(
                 text.<RowExpr>map(column -> new RowExpr.Stored(column.id()))
-                        .orElseGet(() -> builder.build(value)),
+                        .orElseGet(() -> builder.withoutTimes(() -> builder.build(value))),
                 Trees.isDescending(order),
                 Trees.hasNullsFirst(order));
     }

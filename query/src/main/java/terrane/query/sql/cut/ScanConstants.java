@@ -6,8 +6,11 @@ import terrane.core.scan.RowExpr;
 import terrane.query.plan.CutSelect;
 import terrane.query.plan.CutSelect.Meaning;
 import terrane.query.plan.OtherQueryException;
+import terrane.query.plan.TimeValue;
+import terrane.query.sql.cut.lookup.JoinPeriods;
 import terrane.query.sql.cut.lookup.LookupPartner;
 import terrane.query.sql.cut.relation.CutScope;
+import terrane.query.sql.cut.relation.TimeNumbers;
 import terrane.query.sql.cut.relation.Trees;
 import terrane.query.sql.narrow.ConstantEvaluator;
 import terrane.query.sql.tree.Expr;
@@ -30,8 +33,12 @@ final class ScanConstants {
     private final List<Late> late = new ArrayList<>();
 
     /// @param query stands alone but for common table expressions, and is not cut yet. That of a
-    ///   lookup reads a relation of the tree, and follows its cuts
+    ///   lookup or a period reads a relation of the tree, and follows its cuts
     record Late(QueryNode query, Meaning meaning) {
+        boolean readsPartner() {
+            return isLookup() || meaning instanceof Meaning.Period;
+        }
+
         boolean isLookup() {
             return meaning instanceof Meaning.Lookup;
         }
@@ -54,8 +61,7 @@ final class ScanConstants {
 
     /// Whether a resolved expression has one value for all rows of the statement.
     boolean isConstant(Expr expression) {
-        return Trees.parts(expression)
-                        .noneMatch(part -> part.is(Kind.COLUMN_REF) && !Trees.isClock(part))
+        return Trees.parts(expression).noneMatch(Trees::isName)
                 && Trees.parts(expression).allMatch(scope::isPure);
     }
 
@@ -107,20 +113,42 @@ final class ScanConstants {
 
     /// A value of a partner for the keys of each row.
     RowExpr lookup(LookupPartner partner, List<Key> keys, Expr value, ScanType type) {
+        var items = items(keys);
+        items.add(asText(value, type));
+        return given(
+                new Late(partner.query(items), new Meaning.Lookup(own(keys), type.countedScale())));
+    }
+
+    /// The period of each row among the times that a partner has for its keys.
+    RowExpr period(JoinPeriods periods, List<Key> keys) {
+        var items = items(keys);
+        var values = new ArrayList<TimeValue>();
+        for (int i = 0; i < periods.values().size(); i++) {
+            items.add(TimeNumbers.of(periods.values().get(i), periods.types().get(i)));
+            values.add(TimeNumbers.value(periods.types().get(i), 0));
+        }
+        var meaning = new Meaning.Period(own(keys), values);
+        return given(new Late(periods.partner().rows(items), meaning));
+    }
+
+    private List<Expr> items(List<Key> keys) {
         var items = new ArrayList<Expr>();
-        var own = new ArrayList<Meaning.Lookup.Key>();
         for (var key : keys) {
             items.add(
                     key.type()
                             .map(each -> asText(key.other(), each))
                             .orElseGet(() -> Trees.copy(key.other())));
-            own.add(
-                    new Meaning.Lookup.Key(
-                            key.own(),
-                            key.type().map(ScanType::countedScale).orElse(OptionalInt.empty())));
         }
-        items.add(asText(value, type));
-        return given(new Late(partner.query(items), new Meaning.Lookup(own, type.countedScale())));
+        return items;
+    }
+
+    private static List<Meaning.Lookup.Key> own(List<Key> keys) {
+        return keys.stream()
+                .map(key ->
+                        new Meaning.Lookup.Key(
+                                key.own(),
+                                key.type().map(ScanType::countedScale).orElse(OptionalInt.empty())))
+                .toList();
     }
 
     private Expr asText(Expr value, ScanType type) {

@@ -17,6 +17,7 @@ import terrane.query.sql.cut.relation.LabelReads;
 import terrane.query.sql.cut.relation.Trees;
 import terrane.query.sql.cut.relation.WindowedScan;
 import terrane.query.sql.cut.sample.RandomRows;
+import terrane.query.sql.cut.time.CellCondition;
 import terrane.query.sql.narrow.TimeBounds;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.QueryNode;
@@ -70,7 +71,8 @@ final class ScanFilter {
         ranges.add(relation.scan().spec().times());
         var windowed = scope.windowed(relation.scan());
         this.windows = windowed.map(scan -> withFilters(scan, bounds));
-        for (var condition : Stream.concat(relation.conditions().stream(), own.stream()).toList()) {
+        var all = Stream.concat(relation.conditions().stream(), own.stream()).toList();
+        for (var condition : all) {
             var resolved = condition.resolved();
             // A window needs the rows around those that are left.
             var times = bounds.of(resolved.node());
@@ -93,6 +95,19 @@ final class ScanFilter {
                     });
         }
         others().forEach(other -> builder.implied(other).ifPresent(filters::add));
+        if (windows.isEmpty()) {
+            cells(all.stream().map(FlatRelation.Condition::resolved).toList(), bounds)
+                    .ifPresent(filters::add);
+        }
+    }
+
+    /// A filter by which the scan skips the files of times at which some conditions cannot hold.
+    private Optional<RowExpr> cells(List<Expr> conditions, TimeBounds bounds) {
+        var search = new CellCondition(relation, scope, bounds, builder::sqlType);
+        return builder.attempt(
+                        () -> search.find(conditions, TimeBounds.common(ranges.stream())), _ -> {})
+                .flatMap(found -> found)
+                .map(found -> builder.among(found.query(), found.meaning()));
     }
 
     /// Whether the scan can test a resolved condition, so that DuckDB need not.
@@ -120,6 +135,7 @@ final class ScanFilter {
             listed(first.getLast()).ifPresent(forIndex::add);
             LabelReads.listed(condition, relation).ifPresent(forIndex::add);
         }
+        cells(scan.conditions(), bounds).ifPresent(first::add);
         return scan.windows().withFilters(first);
     }
 

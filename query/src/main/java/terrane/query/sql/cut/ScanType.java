@@ -21,6 +21,7 @@ record ScanType(SqlType sql, Family family, int scale, IntegerRange range) {
     private static final IntegerRange ALL = IntegerRange.of(ColumnType.INT64);
     private static final Pattern DECIMAL = Pattern.compile("DECIMAL\\((\\d+), ?(\\d+)\\)");
     private static final int LONG_DIGITS = 18;
+    private static final long SECONDS_PER_DAY = 86_400;
 
     static final ScanType BOOLEAN = of(SqlType.BOOLEAN);
     static final ScanType BIGINT = of(SqlType.BIGINT);
@@ -33,6 +34,8 @@ record ScanType(SqlType sql, Family family, int scale, IntegerRange range) {
         FLOAT,
         DOUBLE,
         DATE,
+        /// Microseconds since midnight.
+        TIME_OF_DAY,
         TIME
     }
 
@@ -53,6 +56,7 @@ record ScanType(SqlType sql, Family family, int scale, IntegerRange range) {
             case "FLOAT" -> new ScanType(type, Family.FLOAT, 0, ALL);
             case "DOUBLE" -> new ScanType(type, Family.DOUBLE, 0, ALL);
             case "DATE" -> new ScanType(type, Family.DATE, 0, ALL);
+            case "TIME" -> new ScanType(type, Family.TIME_OF_DAY, 0, ALL);
             case "HUGEINT" -> new ScanType(type, Family.EXACT, 0, ALL);
             case "UBIGINT" ->
                     new ScanType(type, Family.EXACT, 0, new IntegerRange(0, Long.MAX_VALUE));
@@ -115,6 +119,10 @@ record ScanType(SqlType sql, Family family, int scale, IntegerRange range) {
         if (family == Family.DOUBLE && to.sql.isInteger()) {
             return to.narrowed(Operation.TO_WHOLE.of(value));
         }
+        if (family == Family.DATE && to.family == Family.TIME) {
+            return Operation.MULTIPLY.of(
+                    value, new RowExpr.WholeValue(SECONDS_PER_DAY * power(to.scale)));
+        }
         unless(
                 to.scale >= scale
                         && (isExact
@@ -156,6 +164,7 @@ record ScanType(SqlType sql, Family family, int scale, IntegerRange range) {
                                                             .movePointLeft(scale)
                                                             .toPlainString());
                     case DATE -> "DATE '1970-01-01' + %s::INTEGER".formatted(number);
+                    case TIME_OF_DAY -> "make_timestamp(%s)".formatted(number);
                     case TIME ->
                             scale == 9
                                     ? "make_timestamp_ns(%s)".formatted(number)
@@ -172,6 +181,7 @@ record ScanType(SqlType sql, Family family, int scale, IntegerRange range) {
             case BOOLEAN -> typed + "::INTEGER";
             case EXACT -> typed;
             case DATE -> typed + " - DATE '1970-01-01'";
+            case TIME_OF_DAY -> "epoch_us(%s)".formatted(typed);
             case TIME ->
                     scale == 9
                             ? "epoch_ns(%s)".formatted(typed)

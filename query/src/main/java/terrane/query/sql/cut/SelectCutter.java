@@ -18,6 +18,7 @@ import terrane.query.sql.cut.relation.FlatRelation;
 import terrane.query.sql.cut.relation.ScanAbility;
 import terrane.query.sql.cut.relation.Trees;
 import terrane.query.sql.cut.sample.RandomRows;
+import terrane.query.sql.cut.subquery.FullJoinKeys;
 import terrane.query.sql.cut.subquery.GroupConditions;
 import terrane.query.sql.cut.subquery.InnerConditions;
 import terrane.query.sql.cut.subquery.InnerOrder;
@@ -118,7 +119,6 @@ public final class SelectCutter {
                         .map(Expr::of)
                         .allMatch(name ->
                                 table.get().storedAt(name).isPresent()
-                                        || Trees.isClock(name)
                                         || Trees.hasAlias(name, root));
     }
 
@@ -205,6 +205,7 @@ public final class SelectCutter {
             new SemiJoins(query, scans, binder).rewrite();
             var filters = new JoinFilters(query, scans, scopes.getLast());
             parts.addFilters(filters.ofJoins());
+            parts.addFilters(filters.ofDependents());
             cutSelect(query, scopes.getLast(), filters);
             parts.addFilters(filters.ofSubqueries());
         } else if (!query.node().path("setop_all").asBoolean(true)) {
@@ -227,6 +228,7 @@ public final class SelectCutter {
     /// Brings what a SELECT does nearer to the tables in its subqueries.
     private void openSubqueries(QueryNode select, CutScope scope) {
         GroupConditions.apply(select, scope);
+        FullJoinKeys.apply(select, scope);
         if (!Trees.conjuncts(select).isEmpty()
                 || select.from().kind() == RelationNode.Kind.JOIN
                 || Trees.rowLimit(select).isPresent()
@@ -339,7 +341,7 @@ public final class SelectCutter {
     private void apply(Cut cut, CutScope scope) {
         var constants = new ArrayList<ScanConstants.Late>();
         for (var late : cut.late()) {
-            if (late.isLookup()) {
+            if (late.readsPartner()) {
                 constants.add(late);
                 continue;
             }

@@ -15,6 +15,7 @@ import terrane.query.sql.tree.FunctionKinds;
 import terrane.query.sql.tree.QueryNode;
 import terrane.query.sql.tree.RelationNode;
 import terrane.query.sql.tree.SelectNames;
+import terrane.query.sql.tree.SqlNodes;
 
 import tools.jackson.databind.JsonNode;
 
@@ -150,10 +151,25 @@ record SelectSource(
         }
         for (var join : joins) {
             join.conditions().forEach(condition -> keys.add(resolve(condition)));
-            join.usingColumns()
-                    .forEach(name ->
-                            relation.column(Expr.column(List.of(name))).ifPresent(keys::add));
+            for (String name : join.usingColumns()) {
+                relation.column(Expr.column(List.of(name)))
+                        .map(own -> compared(own, name, join))
+                        .ifPresent(keys::add);
+            }
         }
         return keys;
+    }
+
+    /// A column of USING, or the inequality for which it stands.
+    private Expr compared(Expr own, String name, RelationNode join) {
+        var right = join.right();
+        if (JoinTree.equalColumns(join).contains(name)
+                || !leaf.isAt(join.left())
+                || right.kind() == RelationNode.Kind.JOIN
+                || right.name().isEmpty()) {
+            return own;
+        }
+        var other = Expr.column(List.of(right.name(), name));
+        return Expr.of(SqlNodes.isLess(Trees.copy(own).node(), other.node()));
     }
 }

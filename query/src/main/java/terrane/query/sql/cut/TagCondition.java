@@ -31,7 +31,7 @@ record TagCondition(
                         && tags.stream().allMatch(tag -> tag.semantic() == Column.Semantic.TAG)
                         && !relation.hasForeignName(resolved)
                         && !resolved.has(Kind.LAMBDA) // its parameters may look like columns
-                        && Trees.isFixed(resolved, scope.functions());
+                        && Trees.isStable(resolved, scope.functions());
         return Optional.of(
                         new TagCondition(tags, resolved, relation, scope.windowed(relation.scan())))
                 .filter(_ -> isOfTags);

@@ -2,14 +2,21 @@ package terrane.query.sql.cut;
 
 import static terrane.query.plan.OtherQueryException.unless;
 
+import terrane.core.scan.PieceRequest.TimeSpans;
 import terrane.core.scan.RowExpr;
 import terrane.core.scan.RowExpr.Operation;
+import terrane.core.table.Column;
 import terrane.query.sql.analyze.Binder;
 import terrane.query.sql.analyze.SqlType;
 import terrane.query.sql.analyze.TableReference;
+import terrane.query.sql.cut.math.Rounding;
+import terrane.query.sql.cut.relation.CutScope;
 import terrane.query.sql.cut.relation.FlatRelation;
+import terrane.query.sql.cut.relation.ScanAbility;
 import terrane.query.sql.cut.relation.Trees;
 import terrane.query.sql.cut.time.BucketFinder;
+import terrane.query.sql.cut.time.CalendarCalls;
+import terrane.query.sql.cut.time.CalendarKeys;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.Expr.Kind;
 
@@ -20,7 +27,11 @@ import java.util.Optional;
 /// The part of a [RowExprBuilder] for the numbers of times, and for their differences.
 final class TimeExprBuilder {
     private static final int MICROS_PER_SECOND = 1_000_000;
-    private static final long MICROS_PER_DAY = 86_400L * MICROS_PER_SECOND;
+    private static final long SECONDS_PER_DAY = 86_400;
+    private static final long MICROS_PER_DAY = SECONDS_PER_DAY * MICROS_PER_SECOND;
+
+    /// DuckDB refuses a day that is little further from 1970.
+    private static final long DAYS_MAX = 2_000_000_000;
 
     /// Their lengths in microseconds.
     private static final Map<String, Long> UNITS =
@@ -32,13 +43,22 @@ final class TimeExprBuilder {
                     "minute",
                     60_000_000L,
                     "hour",
-                    3_600_000_000L);
+                    3_600_000_000L,
+                    "day",
+                    MICROS_PER_DAY);
 
     private final RowExprBuilder values;
     private final FlatRelation relation;
     private final ScanConstants constants;
+    private final Binder binder;
+    private final Optional<CalendarCalls> calendar;
 
-    TimeExprBuilder(RowExprBuilder values, FlatRelation relation, ScanConstants constants) {
+    TimeExprBuilder(
+            RowExprBuilder values, FlatRelation relation, ScanConstants constants, CutScope scope) {
+        this.binder = scope.binder();
+        this.calendar =
+                Optional.of(new CalendarCalls(binder, values::sqlType, values::build))
+                        .filter(_ -> scope.ability().has(ScanAbility.TEXTS));
         this.values = values;
         this.relation = relation;
         this.constants = constants;
@@ -68,22 +88,150 @@ final class TimeExprBuilder {
                 });
     }
 
+    /// A day, bucket or other part of a time, or a shifted time.
+    ///
+    /// @param type that of the expression
+    /// @return empty if it has another form
+    Optional<RowExpr> build(Expr expression, ScanType type) {
+        if (expression.function().equals("__cut_nanos")) {
+            return Optional.of(micros(expression));
+        }
+        if (expression.function().equals("__with_nanos")) {
+            return withNanos(expression.argument(0), expression.argument(1));
+        }
+        return dayOrBucket(expression, type)
+                .or(() ->
+                        calendar.flatMap(calls -> calls.of(expression))
+                                .map(own -> ScanType.of(own.type()).convert(own.number(), type)))
+                .or(() -> shifted(expression, type));
+    }
+
+    Optional<CalendarCalls.Name> name(Expr call) {
+        return calendar.flatMap(calls -> calls.name(call));
+    }
+
+    /// See [CalendarKeys#ofWholeDate].
+    List<RowExpr> ofWholeDate(Expr call) {
+        return keys().map(keys -> keys.ofWholeDate(call)).orElse(List.of());
+    }
+
+    /// See [CalendarKeys#of].
+    List<RowExpr> deciding(Expr call) {
+        return keys().map(keys -> keys.of(call)).orElse(List.of());
+    }
+
+    private Optional<CalendarKeys> keys() {
+        return calendar.map(
+                _ -> new CalendarKeys(relation, binder, values::sqlType, values::build));
+    }
+
+    /// The rules shift a time without its nanoseconds, and then give it these back.
+    private Optional<RowExpr> withNanos(Expr sum, Expr time) {
+        return shifted(sum, ScanType.of(SqlType.MICROS))
+                .filter(_ -> sum.argument(0).isSameCall(Expr.call("__cut_nanos", time)))
+                .map(_ ->
+                        sign(sum)
+                                .of(
+                                        values.build(time, ScanType.of(SqlType.NANOS)),
+                                        Operation.MULTIPLY.of(
+                                                duration(sum.argument(1)),
+                                                new RowExpr.WholeValue(1_000))));
+    }
+
+    private static Operation sign(Expr sum) {
+        return sum.function().equals("+") ? Operation.ADD : Operation.SUBTRACT;
+    }
+
+    /// A time with an interval that has no months, a day with a number, or the days between two.
+    private Optional<RowExpr> shifted(Expr call, ScanType type) {
+        if (!call.function().matches("[-+]") || call.arguments().size() != 2) {
+            return Optional.empty();
+        }
+        var operation = sign(call);
+        var time = call.argument(0);
+        var by = call.argument(1);
+        if (time.is(Kind.CONSTANT) || Trees.isNull(time) || Trees.isNull(by)) {
+            return Optional.empty();
+        }
+        if (values.sqlType(time).equals(SqlType.DATE) && !isInterval(by)) {
+            var other = values.sqlType(by);
+            return other.equals(SqlType.DATE) || other.isInteger()
+                    ? Optional.of(
+                            new RowExpr.Narrowed(
+                                    operation.of(values.build(time), values.build(by)),
+                                    -DAYS_MAX,
+                                    DAYS_MAX))
+                    : Optional.empty();
+        }
+        boolean isEven =
+                type.sql().equals(SqlType.MICROS)
+                        && !values.sqlType(time).hasNanos()
+                        && isInterval(by)
+                        && binder.value(Expr.call("__months", by)).equals(Optional.of("0"));
+        return isEven
+                ? Optional.of(operation.of(values.build(time, type), duration(by)))
+                : Optional.empty();
+    }
+
+    /// Of the time index: its day in UTC, or its bucket of a fixed length.
+    private Optional<RowExpr> dayOrBucket(Expr expression, ScanType type) {
+        if (expression.is(Kind.CAST) && type.family() == ScanType.Family.DATE) {
+            return timeIndex(expression.child())
+                    .filter(_ -> !values.sqlType(expression.child()).hasNanos())
+                    .map(time ->
+                            Rounding.floor(
+                                    values.build(time),
+                                    SECONDS_PER_DAY * values.sqlType(time).unitsPerSecond()));
+        }
+        boolean isBucket =
+                expression.function().matches("date_trunc|date_bin|time_bucket")
+                        && expression.arguments().size() == 2
+                        && values.sqlType(expression).equals(SqlType.MICROS);
+        var spans =
+                isBucket
+                        ? new BucketFinder(relation, binder, values::sqlType).find(expression)
+                        : Optional.<TimeSpans>empty();
+        return spans.flatMap(_ -> timeIndex(expression.argument(1)))
+                .map(time -> {
+                    var start = start(time, spans.orElseThrow());
+                    return values.sqlType(time).hasNanos()
+                            ? Rounding.floor(start, 1_000)
+                            : values.type(time).convert(start, type);
+                });
+    }
+
+    /// The column within the conversions that bring it to microseconds.
+    private Optional<Expr> timeIndex(Expr time) {
+        if (time.is(Kind.CAST) && values.sqlType(time).equals(SqlType.MICROS)) {
+            return timeIndex(time.child()).filter(_ -> !values.sqlType(time.child()).hasNanos());
+        }
+        var column = time.function().equals("__cut_nanos") ? time.argument(0) : time;
+        return relation.stored(column)
+                .filter(stored -> stored.semantic() == Column.Semantic.TIMESTAMP)
+                .map(_ -> column);
+    }
+
     /// The beginning of the time's bucket, after a cast.
     ///
     /// @param call has the length and the time
-    RowExpr bucket(Expr call, ScanType type, Binder binder) {
+    RowExpr bucket(Expr call, ScanType type) {
         var time = call.argument(1);
         var found = new BucketFinder(relation, binder, values::sqlType).find(call);
         unless(
                 relation.stored(time).isPresent() && found.isPresent(),
                 "the scan does not compute " + call.function());
-        var length = found.orElseThrow().length();
-        var phase = new RowExpr.WholeValue(found.orElseThrow().phase());
-        var number = Rounding.floor(Operation.SUBTRACT.of(values.build(time), phase), length);
-        var start =
-                Operation.ADD.of(
-                        Operation.MULTIPLY.of(number, new RowExpr.WholeValue(length)), phase);
-        return values.type(time).convert(start, type);
+        return values.type(time).convert(start(time, found.orElseThrow()), type);
+    }
+
+    private RowExpr start(Expr time, TimeSpans spans) {
+        var phase = new RowExpr.WholeValue(spans.phase());
+        var count = values.build(time);
+        var number =
+                Rounding.floor(
+                        spans.phase() == 0 ? count : Operation.SUBTRACT.of(count, phase),
+                        spans.length());
+        return Operation.ADD.of(
+                Operation.MULTIPLY.of(number, new RowExpr.WholeValue(spans.length())), phase);
     }
 
     boolean isInterval(Expr expression) {
@@ -129,7 +277,7 @@ final class TimeExprBuilder {
                                 .skip(1)
                                 .map(values::sqlType)
                                 .noneMatch(type -> type.hasZone() || type.hasNanos()),
-                "the scan computes date_diff only in hours and below");
+                "the scan computes date_diff only in days and below");
         return Operation.SUBTRACT.of(
                 Rounding.floor(micros(arguments.get(2)), micros.orElseThrow()),
                 Rounding.floor(micros(arguments.get(1)), micros.orElseThrow()));

@@ -56,9 +56,9 @@ record TopGuess(
                                 .allMatch(leaf -> FlatRelation.isRepeatable(leaf, functions))
                         && parts.stream()
                                 .flatMap(join -> join.conditions().stream())
-                                .allMatch(each -> Trees.isFixed(each, functions))
+                                .allMatch(each -> Trees.isStable(each, functions))
                         && Trees.conjuncts(select).stream()
-                                .allMatch(each -> Trees.isFixed(each, functions))
+                                .allMatch(each -> Trees.isStable(each, functions))
                         && select.items().stream().noneMatch(item -> item.has(Expr.Kind.SUBQUERY));
         if (!isRepeatable) {
             return Optional.empty();

@@ -135,7 +135,7 @@ final class SelectDistributor {
         }
     }
 
-    /// @param isCondition in which the time and random numbers may differ between datanodes
+    /// @param isCondition in which random numbers may differ between datanodes
     /// @param mayBeRandom whether it only sorts rows, so that nothing else needs the same number
     private void check(JsonNode node, boolean isCondition, boolean mayBeRandom) {
         String kind = node.path("class").asString("");
@@ -143,7 +143,8 @@ final class SelectDistributor {
         if (kind.equals("FUNCTION") && !isCondition) {
             String name = SelectNames.function(node);
             unless(
-                    functions.pure().contains(name)
+                    Trees.isClock(Expr.of(node))
+                            || functions.pure().contains(name)
                             || functions.aggregates().contains(name)
                             || (mayBeRandom && name.equals("random")),
                     name + " may have another result on each datanode");

@@ -118,7 +118,7 @@ public record StatementDistributor(
                 .filter(_ -> from.node().findValue("collation") == null)
                 .filter(flat ->
                         flat.columns().values().stream()
-                                .allMatch(each -> Trees.isFixed(each, binder.functions())));
+                                .allMatch(each -> Trees.isStable(each, binder.functions())));
     }
 
     /// Whether a subquery has fewer rows than it reads. A collation would not reach the frontend.

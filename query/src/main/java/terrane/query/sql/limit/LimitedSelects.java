@@ -16,7 +16,6 @@ import terrane.query.sql.tree.SqlNodes;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,8 +33,7 @@ final class LimitedSelects {
                 || !needsNoOtherRows(select, binder.functions())) {
             return Optional.empty();
         }
-        return FlatRelation.within(select, select.from(), Map.of(scan.relation(), scan), binder)
-                .filter(relation -> !showsClock(select, relation));
+        return FlatRelation.within(select, select.from(), Map.of(scan.relation(), scan), binder);
     }
 
     static boolean testsField(QueryNode select, FlatRelation relation) {
@@ -53,11 +51,9 @@ final class LimitedSelects {
                         .isPresent();
     }
 
-    /// Whether it sorts the same way in each run, and cannot be taken for the position of an item.
+    /// Whether it is of a row, and cannot be taken for the position of an item.
     static boolean isKey(Expr written, FlatRelation relation, FunctionKinds functions) {
-        return isOfRow(written, relation, functions)
-                && Trees.isFixed(written, functions)
-                && written.has(Expr.Kind.COLUMN_REF);
+        return isOfRow(written, relation, functions) && written.has(Expr.Kind.COLUMN_REF);
     }
 
     /// Copies of all keys of ORDER BY, as [#sortKey] gives them.
@@ -112,14 +108,6 @@ final class LimitedSelects {
                         .allMatch(part ->
                                 Trees.isPure(part, functions)
                                         || Trees.isAggregate(part, functions));
-    }
-
-    /// Each run would have another `now()`.
-    private static boolean showsClock(QueryNode select, FlatRelation relation) {
-        return Stream.of(Trees.results(select), select.groups(), relation.columns().values())
-                .flatMap(Collection::stream)
-                .flatMap(Trees::parts)
-                .anyMatch(Trees::isClock);
     }
 
     /// Resolved.

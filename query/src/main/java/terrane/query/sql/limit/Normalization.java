@@ -35,6 +35,7 @@ public final class Normalization {
                     || mayLimitSorted(query)
                     || isLimitedUnion(query)
                     || !positionsBehindStar(query).isEmpty()
+                    || DistinctRows.mayBeIn(query)
                     || ColumnLists.areIn(query)) {
                 return true;
             }
@@ -69,6 +70,7 @@ public final class Normalization {
                 number.ifPresent(count::become);
                 isChanged |= number.isPresent();
             }
+            isChanged |= DistinctRows.remove(query, scans, binder);
             isChanged |= wrapUnion(query, scans, binder);
             isChanged |= namePositions(query, scans, binder);
             isChanged |= moveLimit(query, binder.functions());

@@ -48,7 +48,7 @@ record Wrapping(QueryNode inner, List<QueryNode> wrappers) {
 
     static boolean keepsRows(QueryNode select, FunctionKinds functions) {
         return select.items().stream()
-                .allMatch(item -> item.isPlainStar() || Trees.isFixed(item, functions));
+                .allMatch(item -> item.isPlainStar() || Trees.isStable(item, functions));
     }
 
     /// How many rows the wrappers let pass.

@@ -16,7 +16,7 @@ import java.util.Optional;
 ///
 /// @param least the least seconds by which the value is later than the column's; may be negative
 /// @param most the most seconds
-record ShiftedTime(JsonNode column, long least, long most) {
+public record ShiftedTime(JsonNode column, long least, long most) {
     private static final long HOUR = 3_600;
     private static final long DAY = 24 * HOUR;
 
@@ -48,8 +48,12 @@ record ShiftedTime(JsonNode column, long least, long most) {
     /// Larger shifts could lead beyond the times that Java has.
     private static final long SHIFT_MAX = 10_000 * 366 * DAY;
 
+    public boolean isColumn() {
+        return least == 0 && most == 0;
+    }
+
     /// @return empty if the expression has another form
-    static Optional<ShiftedTime> of(JsonNode node) {
+    public static Optional<ShiftedTime> of(JsonNode node) {
         if (SelectNames.isA(node, "COLUMN_REF")) {
             return Optional.of(new ShiftedTime(node, 0, 0));
         }

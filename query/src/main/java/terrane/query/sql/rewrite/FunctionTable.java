@@ -74,8 +74,14 @@ final class FunctionTable {
                             LocalTimes::returnsLocal),
                     new Row("current_date:0 today:0", LocalTimes.ofNow("DATE")),
                     new Row("current_localtime:0", LocalTimes.ofNow("TIME")),
-                    new Row("current_timestamp:0", renamed("now")),
+                    new Row(
+                            "now:0 current_timestamp:0 get_current_timestamp:0"
+                                    + " transaction_timestamp:0",
+                            LocalTimes::now),
+                    new Row("current_localtimestamp:0", LocalTimes.nowAs("TIMESTAMP")),
+                    new Row("current_time:0 get_current_time:0", LocalTimes.nowAs("TIMETZ")),
                     new Row("current_time:*", renamed("get_current_time")),
+                    new Row("ago:1", new Template("now() - $1::INTERVAL")),
                     new Row("date_add:2", TimeArithmetic.function("+")),
                     new Row("date_sub:2", TimeArithmetic.function("-")),
                     new Row("date_trunc:2 date_trunc:3 datetrunc:2", TimeBuckets::truncate),
@@ -315,7 +321,12 @@ final class FunctionTable {
 
     /// Functions without brackets.
     private static final Map<String, Rule> KEYWORDS =
-            Map.of("current_date", LocalTimes.ofNow("DATE"), "localtime", LocalTimes.ofNow("TIME"));
+            Map.of(
+                    "current_date", LocalTimes.ofNow("DATE"),
+                    "localtime", LocalTimes.ofNow("TIME"),
+                    "current_timestamp", LocalTimes::now,
+                    "localtimestamp", LocalTimes.nowAs("TIMESTAMP"),
+                    "current_time", LocalTimes.nowAs("TIMETZ"));
 
     private FunctionTable() {}
 

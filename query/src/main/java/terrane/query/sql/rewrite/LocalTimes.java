@@ -5,6 +5,7 @@ import terrane.query.sql.analyze.SqlType;
 import terrane.query.sql.tree.Expr;
 
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.BiFunction;
@@ -61,12 +62,22 @@ final class LocalTimes {
         return Optional.of(times.as(times.withNanosOf(call, times.fromLocal(local)), type));
     }
 
+    /// Each way to read the clock becomes this call, for which a `StatementTime` has the value.
+    static Optional<Expr> now(Expr call, Site site) {
+        return Optional.of(Expr.call("now")).filter(_ -> !call.is(Expr.Kind.WINDOW));
+    }
+
+    /// `localtimestamp` and `current_time`.
+    static Rule nowAs(String type) {
+        return (call, site) -> now(call, site).map(now -> now.cast(type));
+    }
+
     /// `current_date` and `localtime`.
     static Rule ofNow(String type) {
-        return (_, site) -> {
-            var times = new Times(site);
-            return Optional.of(times.local(Expr.call("now")).cast(type))
-                    .filter(_ -> !times.isUtc() || type.equals("DATE")); // scans know now()
+        return (call, site) -> {
+            var local = now(call, site).map(new Times(site)::local);
+            return local.map(
+                    time -> (type.equals("TIME") ? time.cast("TIMESTAMP") : time).cast(type));
         };
     }
 
@@ -106,7 +117,19 @@ final class LocalTimes {
     /// `date_diff(part, from, to)` counts days by the calendar, and hours as they pass.
     static Optional<Expr> difference(Expr call, Site site) {
         boolean isWithinDay = TimeBuckets.isWithinDay(call.argument(0), site);
-        return (isWithinDay ? takesInstants(1, 2) : takesLocal(1, 2)).apply(call, site);
+        var converted = (isWithinDay ? takesInstants(1, 2) : takesLocal(1, 2)).apply(call, site);
+        // With a zone, DuckDB counts weeks and whole months otherwise.
+        if (!isWithinDay && !call.argument(0).text().orElse("").matches("(?i)d|days?")) {
+            return converted;
+        }
+        var own = converted.orElse(call).arguments().subList(1, 3);
+        var both = new Times(site).ofDifference(own);
+        return both.equals(own)
+                ? converted
+                : Optional.of(
+                        call.withCall(
+                                call.function(),
+                                List.of(call.argument(0), both.getFirst(), both.getLast())));
     }
 
     /// `age(time)` counts from today's midnight.

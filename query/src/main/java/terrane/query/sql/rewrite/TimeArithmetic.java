@@ -60,9 +60,11 @@ final class TimeArithmetic {
         }
         if (operator.equals("-")) {
             boolean hasTime = first.isTimestamp() || second.isTimestamp();
-            return hasTime
-                    ? Optional.of(Expr.operator(operand(left), "-", operand(right)))
-                    : Optional.empty();
+            if (!hasTime) {
+                return Optional.empty();
+            }
+            var both = times.ofDifference(List.of(operand(left), operand(right)));
+            return Optional.of(Expr.operator(both.getFirst(), "-", both.getLast()));
         }
         if (first.equals(SqlType.INTERVAL)) {
             return shifted(right, left);

@@ -9,6 +9,7 @@ import terrane.query.sql.tree.Expr.Kind;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
+import java.util.List;
 import java.util.Optional;
 
 /// Makes the conversions of times that all rules share. In DuckDB a time is an instant, written in
@@ -55,6 +56,14 @@ final class Times {
                 : computed;
     }
 
+    /// The operands of a difference without zones, if all are times. With one, as in `now() - ts`,
+    /// DuckDB takes twenty times as long, and a scan does not compute it.
+    List<Expr> ofDifference(List<Expr> operands) {
+        return operands.stream().allMatch(each -> site.type(each).isTimestamp())
+                ? operands.stream().map(this::withoutZone).toList()
+                : operands;
+    }
+
     /// A time for a constant that is text or for a day; any other value as it is.
     Expr instant(Expr value) {
         if (site.type(value).equals(SqlType.DATE)) {
@@ -81,7 +90,14 @@ final class Times {
         if (isUtc()) {
             return cut(value);
         }
-        var time = cut(value).cast("TIMESTAMP");
+        var micros = cut(value);
+        // The session's clocks may skip what those of another zone show.
+        if (micros.function().equals("__from_local")
+                && micros.argument(0).function().equals("timezone")
+                && micros.argument(1).text().equals(zone().text())) {
+            return micros.argument(0);
+        }
+        var time = micros.cast("TIMESTAMP");
         return offset().map(offset -> Expr.operator(time, "+", offset))
                 .orElseGet(() -> Expr.call("__to_local", time, zone()));
     }

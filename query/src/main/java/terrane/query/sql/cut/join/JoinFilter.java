@@ -13,6 +13,7 @@ import terrane.query.sql.tree.RelationNode;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /// Keeps a scan from rows that can have no partner in another relation, which is computed first.
@@ -20,71 +21,85 @@ import java.util.stream.Stream;
 /// so they follow its cuts.
 ///
 /// @param mention of the table that is scanned
-/// @param value of the partner, with which a column is compared
-/// @param key of the partner, which equals the tag of [Meaning.Numbers]
 /// @param conditions that the partner must meet too
 /// @param visible for the partner
+/// @param isOfSmaller whether the partner seems to have fewer rows than the table
+/// @param nearestOf see [NearestRows#groups]
 public record JoinFilter(
         RelationNode mention,
-        Meaning meaning,
+        Part part,
         RelationNode partner,
-        Expr value,
-        Optional<Expr> key,
         List<Expr> conditions,
-        CommonTables visible) {
+        CommonTables visible,
+        boolean isOfSmaller,
+        Supplier<Optional<Meaning.Nearest.Groups>> nearestOf) {
 
-    /// Gives the bounds of numbers for each value of a tag, if the same partner has a filter on
-    /// one.
-    ///
-    /// @param all of one scan and one partner
-    static List<JoinFilter> combine(List<JoinFilter> all, TableSchema schema) {
-        for (var ofTag : all) {
-            if (ofTag.meaning instanceof Meaning.Values values
-                    && isTextTag(schema.column(values.columnId()).orElseThrow())) {
-                return all.stream()
-                        .map(each -> each.forEach(values.columnId(), ofTag.value))
-                        .toList();
+    /// @param values of the partner. For numbers, the one that equals their tag may follow
+    /// @param conditions for the partner, beside those of all its filters
+    public record Part(Meaning meaning, List<Expr> values, List<Expr> conditions) {
+        /// Gives the bounds of numbers for each value of a tag, if the same partner has a filter on
+        /// one.
+        ///
+        /// @param all of one scan and one partner
+        static List<Part> combine(List<Part> all, TableSchema schema) {
+            for (var ofTag : all) {
+                if (ofTag.meaning instanceof Meaning.Values tag
+                        && isTextTag(schema.column(tag.columnId()).orElseThrow())) {
+                    return all.stream()
+                            .map(each -> each.forEach(tag.columnId(), ofTag.values.getFirst()))
+                            .toList();
+                }
             }
+            return all;
         }
-        return all;
+
+        private static boolean isTextTag(Column column) {
+            return column.semantic() == Column.Semantic.TAG && column.type() == ColumnType.STRING;
+        }
+
+        private Part forEach(int tagId, Expr tag) {
+            if (!(meaning instanceof Meaning.Numbers(var field, var hasLower, var hasUpper, _))) {
+                return this;
+            }
+            var keyed = new Meaning.Numbers(field, hasLower, hasUpper, OptionalInt.of(tagId));
+            return new Part(keyed, List.of(values.getFirst(), tag), conditions);
+        }
     }
 
-    private static boolean isTextTag(Column column) {
-        return column.semantic() == Column.Semantic.TAG && column.type() == ColumnType.STRING;
+    public Meaning meaning() {
+        return part.meaning();
     }
 
-    private JoinFilter forEach(int tagId, Expr tag) {
-        if (!(meaning instanceof Meaning.Numbers(var field, var hasLower, var hasUpper, _))) {
+    /// Call this when the conditions that its scan computes are gone, and the table is still
+    /// mentioned.
+    public JoinFilter afterCut() {
+        if (!(meaning()
+                instanceof Meaning.Nearest(var keys, var value, var isEarlier, int count, _))) {
             return this;
         }
-        var keyed = new Meaning.Numbers(field, hasLower, hasUpper, OptionalInt.of(tagId));
-        return new JoinFilter(
-                mention, keyed, partner, value, Optional.of(tag), conditions, visible);
+        var known = new Meaning.Nearest(keys, value, isEarlier, count, nearestOf.get());
+        var whole = new Part(known, part.values(), part.conditions());
+        return new JoinFilter(mention, whole, partner, conditions, visible, isOfSmaller, nearestOf);
     }
 
     /// What the scan needs to know of the partner, in the form that [#meaning] asks for.
     public QueryNode query() {
         var from = RelationNode.of(partner.node().deepCopy());
-        if (meaning instanceof Meaning.Times) {
-            var items =
-                    List.of(
-                            Expr.call("count", Trees.copy(value)),
-                            Expr.call("epoch_us", Expr.call("min", Trees.copy(value))),
-                            Expr.call("epoch_us", Expr.call("max", Trees.copy(value))));
-            return Trees.select(items, from, conditions);
-        }
-        if (meaning instanceof Meaning.Numbers) {
-            var items =
+        var all = Stream.concat(conditions.stream(), part.conditions().stream()).toList();
+        var values = part.values().stream().map(Trees::copy).toList();
+        if (meaning() instanceof Meaning.Numbers) {
+            var bounds =
                     Stream.of("min", "max")
                             .map(name ->
-                                    Expr.call(name, Trees.copy(value))
+                                    Expr.call(name, Trees.copy(values.getFirst()))
                                             .cast("DOUBLE")
                                             .cast("VARCHAR"));
-            var all = Stream.concat(items, key.map(Trees::copy).stream()).toList();
-            var grouped = Trees.select(all, from, conditions);
+            var items = Stream.concat(bounds, values.stream().skip(1)).toList();
+            var grouped = Trees.select(items, from, all);
             grouped.node().put("aggregate_handling", "FORCE_AGGREGATES"); // GROUP BY ALL
             return grouped;
         }
-        return Trees.distinct(Trees.select(List.of(Trees.copy(value)), from, conditions));
+        var rows = Trees.select(values, from, all);
+        return meaning().isOfTimes() ? rows : Trees.distinct(rows);
     }
 }

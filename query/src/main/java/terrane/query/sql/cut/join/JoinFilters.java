@@ -13,6 +13,7 @@ import terrane.query.sql.cut.relation.FlatRelation;
 import terrane.query.sql.cut.relation.JoinTree;
 import terrane.query.sql.cut.relation.LabelReads;
 import terrane.query.sql.cut.relation.Trees;
+import terrane.query.sql.narrow.ShiftedTime;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.Expr.Kind;
 import terrane.query.sql.tree.QueryNode;
@@ -25,14 +26,15 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
 
-/// Finds the [JoinFilter]s of one SELECT, in its joins and in `IN (SELECT …)`.
+/// Finds the [JoinFilter]s of one SELECT, in its joins, in `IN (SELECT …)`, and for the subqueries
+/// that use its columns.
 public final class JoinFilters {
     /// The work grows with the square of their number.
     private static final int LEAVES_MAX = 8;
 
     private final QueryNode select;
+    private final Map<String, TableScan> scans;
     private final CutScope scope;
-
     private final JoinOrder order;
 
     /// A copy of the SELECT, if it joins.
@@ -41,10 +43,14 @@ public final class JoinFilters {
     /// Call this before the SELECT is cut.
     public JoinFilters(QueryNode select, Map<String, TableScan> scans, CutScope scope) {
         this.select = select;
+        this.scans = scans;
         this.scope = scope;
         var all = leaves(select);
         boolean hasPartners =
-                all.size() > 1 || Trees.conjuncts(select).stream().anyMatch(Trees::isInSubquery);
+                all.size() > 1
+                        || Trees.conjuncts(select).stream()
+                                .anyMatch(each ->
+                                        Trees.isInSubquery(each) || !withScalars(each).isEmpty());
         boolean isTried = hasPartners && all.size() <= LEAVES_MAX && !select.node().has("sample");
         var leaves =
                 all.stream()
@@ -84,16 +90,24 @@ public final class JoinFilters {
         var leaves = order.sorted();
         var found = new ArrayList<JoinFilter>();
         for (int i = 0; i < leaves.size(); i++) {
-            for (var target : leaves.subList(i + 1, leaves.size())) {
-                if (order.mayNarrow(leaves.get(i), target)) {
-                    found.addAll(between(target, leaves.get(i).node()));
+            var earlier = leaves.get(i);
+            for (var later : leaves.subList(i + 1, leaves.size())) {
+                boolean mayGoEitherWay = order.mayGoEitherWay(earlier, later);
+                boolean mayNarrow = order.mayNarrow(earlier, later);
+                if (mayNarrow || mayGoEitherWay) {
+                    found.addAll(between(later, earlier.node(), true, !mayNarrow));
+                }
+                if (mayGoEitherWay) {
+                    found.addAll(between(earlier, later.node(), false, true));
                 }
             }
         }
         return found;
     }
 
-    private List<JoinFilter> between(JoinLeaf leaf, RelationNode partner) {
+    /// @param needsTime whether there are no filters unless one is on the time
+    private List<JoinFilter> between(
+            JoinLeaf leaf, RelationNode partner, boolean isOfSmaller, boolean needsTime) {
         var target = leaf.node();
         var comparisons = new ArrayList<Comparison>();
         var conditions = new ArrayList<Expr>();
@@ -104,36 +118,113 @@ public final class JoinFilters {
                 conditions.forEach(each -> comparisons.addAll(Comparison.within(each)));
             }
         }
-        for (var join : from.withParts().filter(part -> pairs(part, target, partner)).toList()) {
+        var joins = from.withParts().filter(part -> pairs(part, target, partner)).toList();
+        for (var join : joins) {
             var own = join.conditions().stream().flatMap(Trees::conjuncts).toList();
             own.forEach(each -> comparisons.addAll(Comparison.within(each)));
             conditions.addAll(join.isAsOf() ? List.of() : own);
-            var keys = join.usingColumns();
-            // The last key of ASOF is no equality.
-            for (String key : keys.subList(0, Math.max(0, keys.size() - (join.isAsOf() ? 1 : 0)))) {
-                var column = Expr.column(List.of(key));
-                if (!JoinTree.mayBeKeyOfOthers(column.path(), target, from)) {
-                    comparisons.add(new Comparison(column, column, true, true));
-                }
-            }
+            comparisons.addAll(ofUsing(join, target));
         }
-        var found = new ArrayList<JoinFilter>();
-        for (var comparison : comparisons) {
-            var meaning = meaning(leaf, comparison, partner);
-            if (meaning.isPresent()) {
-                conditions.removeIf(each -> type(each, partner).isEmpty());
-                found.add(
+        var nearest =
+                joins.stream()
+                        .filter(join -> join.isAsOf() && target.isAt(join.right()) && leaf.isFlat())
+                        .findFirst()
+                        .flatMap(NearestRows::of);
+        var pairing = new Pairing(leaf, partner, comparisons, conditions, nearest);
+        return needsTime && times(pairing).isEmpty() ? List.of() : filters(pairing, isOfSmaller);
+    }
+
+    /// What a row of a table must meet with some row of a partner to have an effect.
+    ///
+    /// @param conditions of which those count that name only the partner
+    private record Pairing(
+            JoinLeaf leaf,
+            RelationNode partner,
+            List<Comparison> comparisons,
+            List<Expr> conditions,
+            Optional<NearestRows> nearest) {}
+
+    private TimeFilters times(Pairing pairing) {
+        return new TimeFilters(
+                pairing.leaf(), pairing.comparisons(), value -> type(value, pairing.partner()));
+    }
+
+    private List<JoinFilter> filters(Pairing pairing, boolean isOfSmaller) {
+        var partner = pairing.partner();
+        var parts = new ArrayList<>(ofColumns(pairing.leaf(), pairing.comparisons(), partner));
+        var times = times(pairing);
+        pairing.nearest()
+                .flatMap(rows -> times.nearest(rows, parts))
+                .or(() -> times.ranges(parts))
+                .ifPresent(parts::add);
+        var conditions =
+                pairing.conditions().stream()
+                        .filter(each -> !parts.isEmpty() && type(each, partner).isPresent())
+                        .toList();
+        return parts.stream()
+                .map(part ->
                         new JoinFilter(
-                                leaf.table().orElseThrow().mention(),
-                                meaning.get(),
+                                pairing.leaf().table().orElseThrow().mention(),
+                                part,
                                 partner,
-                                comparison.value(),
-                                Optional.empty(),
-                                List.copyOf(conditions),
-                                scope.commonTables()));
+                                conditions,
+                                scope.commonTables(),
+                                isOfSmaller,
+                                () -> pairing.nearest().flatMap(this::groups)))
+                .toList();
+    }
+
+    private Optional<Meaning.Nearest.Groups> groups(NearestRows rows) {
+        return rows.groups(
+                relation -> FlatRelation.of(relation, scans, scope.binder()), scope.functions());
+    }
+
+    /// Those for correlated and lateral subqueries that compare times. Call this before the SELECT
+    /// is cut.
+    public List<JoinFilter> ofDependents() {
+        var found = new ArrayList<JoinFilter>();
+        for (var inner : DependentSelect.within(select, scans, scope.binder())) {
+            var nearest = NearestRows.of(inner.query(), inner.table(), scope.functions());
+            var pairings =
+                    inner.partners().stream()
+                            .map(partner ->
+                                    new Pairing(
+                                            inner.leaf(),
+                                            partner,
+                                            inner.comparisons(),
+                                            Trees.conjuncts(select),
+                                            nearest))
+                            .toList();
+            if (pairings.stream().anyMatch(each -> !times(each).isEmpty())) {
+                pairings.forEach(each -> found.addAll(filters(each, true)));
             }
         }
-        return JoinFilter.combine(found, leaf.table().orElseThrow().scan().table().schema());
+        return found;
+    }
+
+    private List<Comparison> ofUsing(RelationNode join, RelationNode target) {
+        boolean isLeft = JoinTree.isKept(target, join.left());
+        var found = new ArrayList<Comparison>();
+        for (String key : join.usingColumns()) {
+            var column = Expr.column(List.of(key));
+            boolean isEqual = JoinTree.equalColumns(join).contains(key);
+            if (!JoinTree.mayBeKeyOfOthers(column.path(), target, select.from())) {
+                found.add(new Comparison(column, column, isEqual || isLeft, isEqual || !isLeft));
+            }
+        }
+        return found;
+    }
+
+    /// Those on tags and fields.
+    private List<JoinFilter.Part> ofColumns(
+            JoinLeaf leaf, List<Comparison> comparisons, RelationNode partner) {
+        var found = new ArrayList<JoinFilter.Part>();
+        for (var comparison : comparisons) {
+            meaning(leaf, comparison, partner)
+                    .map(each -> new JoinFilter.Part(each, List.of(comparison.value()), List.of()))
+                    .ifPresent(found::add);
+        }
+        return JoinFilter.Part.combine(found, leaf.table().orElseThrow().scan().table().schema());
     }
 
     /// Whether a row of the target has no effect on a join unless it meets the join's condition
@@ -156,43 +247,72 @@ public final class JoinFilters {
         var found = new ArrayList<JoinFilter>();
         for (var condition : Trees.conjuncts(select)) {
             if (Trees.isInSubquery(condition) && scope.canShare(condition.subquery())) {
-                found.addAll(ofSubquery(condition));
+                var left = condition.child();
+                var subjects = left.function().equals("row") ? left.arguments() : List.of(left);
+                found.addAll(
+                        ofSubquery(
+                                condition.subquery(),
+                                subjects.stream()
+                                        .map(each -> new Comparison(each, condition, true, true))
+                                        .toList()));
+            }
+            for (var comparison : withScalars(condition)) {
+                var query =
+                        QueryNode.select(
+                                List.of(Trees.copy(comparison.value())), RelationNode.none());
+                var filters =
+                        scope.canShare(query)
+                                ? ofSubquery(query, List.of(comparison))
+                                : List.<JoinFilter>of();
+                if (!filters.isEmpty()) {
+                    var scalar = scope.binder().parse("(SELECT 0)");
+                    scalar.subquery().node().removeAll().setAll(query.node());
+                    comparison.value().become(scalar);
+                    found.addAll(filters);
+                }
             }
         }
         return found;
     }
 
-    private List<JoinFilter> ofSubquery(Expr condition) {
-        var left = condition.child();
-        var subjects = left.function().equals("row") ? left.arguments() : List.of(left);
+    /// The comparisons of a bucket or a shift of a time with a value that comes from subqueries.
+    private List<Comparison> withScalars(Expr condition) {
+        return Comparison.within(condition).stream()
+                .filter(each ->
+                        each.value().has(Kind.SUBQUERY) && !each.value().has(Kind.COLUMN_REF))
+                .filter(each ->
+                        Trees.parts(each.value())
+                                .allMatch(part ->
+                                        part.isScalarSubquery()
+                                                || Trees.isPure(part, scope.functions())))
+                .filter(each ->
+                        ShiftedTime.of(each.subject().node())
+                                .filter(time -> !time.isColumn())
+                                .isPresent())
+                .toList();
+    }
+
+    /// @param subjects one for each column of the subquery, which takes the place of its value
+    private List<JoinFilter> ofSubquery(QueryNode subquery, List<Comparison> subjects) {
         var names =
                 Stream.iterate(1, i -> i + 1).limit(subjects.size()).map(i -> "__" + i).toList();
-        var partner = RelationNode.subquery(condition.subquery().copy(), "__keys");
+        var partner = RelationNode.subquery(subquery.copy(), "__keys");
         partner.nameColumns(names);
+        var comparisons = new ArrayList<Comparison>();
+        for (int i = 0; i < subjects.size(); i++) {
+            var value = Expr.column(List.of(names.get(i)));
+            var own = subjects.get(i);
+            comparisons.add(new Comparison(own.subject(), value, own.isLower(), own.isUpper()));
+        }
         var found = new ArrayList<JoinFilter>();
         for (var leaf : order.leaves()) {
-            var flat = leaf.table().filter(_ -> JoinTree.isKept(leaf.node(), select.from()));
-            var own = new ArrayList<JoinFilter>();
-            for (int i = 0; flat.isPresent() && i < subjects.size(); i++) {
-                var value = Expr.column(List.of(names.get(i)));
-                var comparison = new Comparison(subjects.get(i), value, true, true);
-                meaning(leaf, comparison, partner)
-                        .map(meaning ->
-                                new JoinFilter(
-                                        flat.get().mention(),
-                                        meaning,
-                                        partner,
-                                        value,
-                                        Optional.empty(),
-                                        List.of(),
-                                        scope.commonTables()))
-                        .ifPresent(own::add);
+            if (leaf.table().isPresent() && JoinTree.isKept(leaf.node(), select.from())) {
+                var pairing = new Pairing(leaf, partner, comparisons, List.of(), Optional.empty());
+                found.addAll(filters(pairing, true));
             }
-            flat.ifPresent(
-                    table -> found.addAll(JoinFilter.combine(own, table.scan().table().schema())));
         }
         if (!found.isEmpty()) {
-            condition.subquery().node().removeAll().setAll(QueryNode.allOf(partner).node());
+            subquery.node().removeAll().setAll(QueryNode.allOf(partner).node());
         }
         return found;
     }
@@ -200,7 +320,7 @@ public final class JoinFilters {
     /// @return empty unless the expression depends on nothing but a row of the partner
     private Optional<SqlType> type(Expr written, RelationNode partner) {
         boolean mayBeOwn =
-                Trees.isFixed(written, scope.functions())
+                Trees.isStable(written, scope.functions())
                         && written.has(Kind.COLUMN_REF)
                         && Trees.parts(written)
                                 .filter(part -> part.is(Kind.COLUMN_REF))
@@ -227,17 +347,13 @@ public final class JoinFilters {
                     .map(_ -> new Meaning.LabelValues(label.get(), false));
         }
         return subject.flatMap(flat::stored)
+                .filter(column -> column.semantic() != Column.Semantic.TIMESTAMP)
                 .flatMap(column ->
                         type(comparison.value(), partner)
                                 .flatMap(type -> meaning(column, comparison, type)));
     }
 
     private static Optional<Meaning> meaning(Column column, Comparison comparison, SqlType type) {
-        if (column.semantic() == Column.Semantic.TIMESTAMP) {
-            boolean mayBeRounded = !type.equals(SqlType.of(column.type()));
-            var times = new Meaning.Times(comparison.isLower(), comparison.isUpper(), mayBeRounded);
-            return Optional.<Meaning>of(times).filter(_ -> type.isTimestamp() && !type.hasZone());
-        }
         if (column.semantic() == Column.Semantic.FIELD && !column.type().isText()) {
             return asDouble(column)
                     .filter(_ -> type.isInteger() || type.isFractional())

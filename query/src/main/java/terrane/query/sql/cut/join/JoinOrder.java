@@ -1,6 +1,8 @@
 package terrane.query.sql.cut.join;
 
 import terrane.core.TableId;
+import terrane.core.scan.TimeRange;
+import terrane.query.sql.cut.relation.FlatRelation;
 import terrane.query.sql.cut.relation.JoinTree;
 import terrane.query.sql.cut.relation.SizeGuess;
 import terrane.query.sql.cut.relation.Trees;
@@ -24,8 +26,7 @@ record JoinOrder(QueryNode select, List<JoinLeaf> leaves, FunctionKinds function
         TABLE
     }
 
-    /// A relation narrows only those behind it, so none waits for itself. Queries tend to name
-    /// their large table first.
+    /// A relation narrows those behind it. Queries tend to name their large table first.
     List<JoinLeaf> sorted() {
         return leaves.reversed().stream().sorted(this::compare).toList();
     }
@@ -38,6 +39,21 @@ record JoinOrder(QueryNode select, List<JoinLeaf> leaves, FunctionKinds function
                         ? rank(partner) == Rank.GROUPS
                         : compare(partner, target) == 0 && tableId(partner).equals(tableId(target));
         return target.table().isPresent() && !areAlike;
+    }
+
+    /// Whether only a count can tell which of two tables should narrow the other, if their times
+    /// are compared. Two that choose their series for the same times need neither.
+    boolean mayGoEitherWay(JoinLeaf one, JoinLeaf other) {
+        if (!one.isFlat() || !other.isFlat()) {
+            return false;
+        }
+        var tables = List.of(one.table().orElseThrow(), other.table().orElseThrow());
+        return !tables.stream().allMatch(SizeGuess::choosesSeries)
+                || !times(tables.getFirst()).equals(times(tables.getLast()));
+    }
+
+    private static TimeRange times(FlatRelation table) {
+        return table.scan().spec().times();
     }
 
     private static Optional<TableId> tableId(JoinLeaf leaf) {

@@ -135,7 +135,7 @@ public final class JoinLookups {
     }
 
     /// @return empty unless an expression depends on nothing but a row of one relation
-    private Optional<SqlType> type(int place, Expr value) {
+    Optional<SqlType> type(int place, Expr value) {
         return types.computeIfAbsent(
                 new Asked(place, Trees.copy(value)),
                 asked -> {
@@ -149,30 +149,68 @@ public final class JoinLookups {
                 place, _ -> others.get(place).isEarlier() ? findPartner(place) : Optional.empty());
     }
 
-    private Optional<LookupPartner> findPartner(int place) {
-        var other = others.get(place);
-        var from = select.from();
-        boolean isKept = JoinTree.isKept(other.node(), from);
+    /// Of the one relation on which some resolved expressions depend.
+    Optional<Integer> placeOf(List<Expr> values) {
+        return IntStream.range(0, others.size())
+                .filter(place -> values.stream().allMatch(value -> isOf(place, value)))
+                .boxed()
+                .findFirst();
+    }
+
+    boolean isKept(int place) {
+        return JoinTree.isKept(others.get(place).node(), select.from());
+    }
+
+    /// A relation that may have any number of rows for its keys, and any join with the table.
+    Optional<LookupPartner> withAnyRows(int place) {
+        var other = others.get(place).node();
         var joins =
-                JoinTree.above(leaf, from).stream()
-                        .filter(join -> pairs(join, other.node()))
+                JoinTree.above(leaf, select.from()).stream()
+                        .filter(join -> pairs(join, other) || other.isAt(join.right()))
                         .toList();
-        var written =
-                Stream.concat(
+        var keys = keys(place, joins).stream().flatMap(Optional::stream).toList();
+        return scope.typeAlone(uncut)
+                .filter(_ -> joins.stream().noneMatch(JoinLookups::mayAskForLastRows))
+                .map(_ -> new LookupPartner(other, keys));
+    }
+
+    /// As `NOT EXISTS` of a later row does. A scan that waits for the latest times would find the
+    /// rows that were written meanwhile, and so have several last ones.
+    private static boolean mayAskForLastRows(RelationNode join) {
+        return join.joinType().equals("ANTI")
+                && join.right().kind() == RelationNode.Kind.SUBQUERY
+                && join.right().query().isGroupedByAll();
+    }
+
+    /// Those of some joins, and of WHERE if each row has one of the relation. Resolved.
+    private List<Optional<Expr>> conditions(int place, List<RelationNode> joins) {
+        return Stream.concat(
                         joins.stream()
                                 .flatMap(join -> join.conditions().stream())
                                 .flatMap(Trees::conjuncts),
-                        Trees.conjuncts(select).stream().filter(_ -> isKept));
-        var conditions = written.map(table::resolveColumns).toList();
-        var found =
-                Stream.concat(
-                                conditions.stream()
-                                        .map(each ->
-                                                each.flatMap(resolved -> key(resolved, place))),
-                                joins.stream()
-                                        .flatMap(join -> join.usingColumns().stream())
-                                        .map(name -> keyOfUsing(name, place)))
+                        Trees.conjuncts(select).stream().filter(_ -> isKept(place)))
+                .map(table::resolveColumns)
+                .toList();
+    }
+
+    /// One for each condition and each equal column of USING; empty if that is no key.
+    private List<Optional<LookupPartner.Key>> keys(int place, List<RelationNode> joins) {
+        return Stream.concat(
+                        conditions(place, joins).stream()
+                                .map(each -> each.flatMap(resolved -> key(resolved, place))),
+                        joins.stream()
+                                .flatMap(join -> JoinTree.equalColumns(join).stream())
+                                .map(name -> keyOfUsing(name, place)))
+                .toList();
+    }
+
+    private Optional<LookupPartner> findPartner(int place) {
+        var other = others.get(place);
+        var joins =
+                JoinTree.above(leaf, select.from()).stream()
+                        .filter(join -> pairs(join, other.node()))
                         .toList();
+        var found = keys(place, joins);
         var keys = found.stream().flatMap(Optional::stream).toList();
         // Behind an outer join, any other condition decides whether the values are null.
         boolean isExact =
@@ -181,7 +219,7 @@ public final class JoinLookups {
                                 || joins.stream()
                                         .allMatch(join -> join.joinType().matches("INNER|SEMI")));
         boolean hasRangesOfTime =
-                conditions.stream()
+                conditions(place, joins).stream()
                         .flatMap(Optional::stream)
                         .anyMatch(each -> comparesTimes(each, place));
         return Optional.of(new LookupPartner(other.node(), keys))
@@ -288,7 +326,17 @@ public final class JoinLookups {
         return !other.isStored()
                 || keys.stream()
                         .map(LookupPartner.Key::own)
-                        .allMatch(own -> !reads(own, Column.Semantic.TIMESTAMP) || isBucket(own));
+                        .allMatch(own ->
+                                !reads(own, Column.Semantic.TIMESTAMP)
+                                        || isBucket(own)
+                                        || isPartOfTime(own));
+    }
+
+    private static boolean isPartOfTime(Expr resolved) {
+        return resolved.is(Kind.CAST)
+                ? resolved.typeName().equalsIgnoreCase("DATE")
+                : resolved.function()
+                        .matches("date_?part|hour|day(of.*)?|isodow|week.*|month|quarter|year");
     }
 
     /// Whether a resolved expression may be the beginning of a time's bucket.

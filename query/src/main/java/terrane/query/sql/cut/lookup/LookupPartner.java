@@ -20,11 +20,16 @@ public record LookupPartner(RelationNode relation, List<Key> keys) {
 
     /// The distinct values of some items in the rows that a key can find.
     public QueryNode query(List<Expr> items) {
+        return Trees.distinct(rows(items));
+    }
+
+    /// The same with repetitions.
+    public QueryNode rows(List<Expr> items) {
         var conditions =
                 keys.stream()
                         .filter(key -> !key.matchesNull())
                         .map(key -> Expr.of(SqlNodes.isNotNull(Trees.copy(key.other()).node())))
                         .toList();
-        return Trees.distinct(Trees.select(items, relation, conditions));
+        return Trees.select(items, relation, conditions);
     }
 }

@@ -119,14 +119,10 @@ public record FlatRelation(
             case EXPRESSION_LIST ->
                     relation.rows().stream()
                             .flatMap(List::stream)
-                            .allMatch(each -> Trees.isFixed(each, functions));
+                            .allMatch(each -> Trees.isStable(each, functions));
             case SUBQUERY -> {
                 var query = relation.query();
-                yield isPlain(query, functions)
-                        && Stream.concat(query.items().stream(), query.conditions().stream())
-                                .flatMap(Trees::parts)
-                                .noneMatch(Trees::isClock)
-                        && isRepeatable(query.from(), functions);
+                yield isPlain(query, functions) && isRepeatable(query.from(), functions);
             }
             case JOIN, PIVOT, TABLE_FUNCTION -> false;
         };
@@ -265,8 +261,7 @@ public record FlatRelation(
     /// Whether a resolved expression names something of another relation.
     public boolean hasForeignName(Expr expression) {
         return Trees.parts(expression)
-                .anyMatch(part ->
-                        part.is(Kind.COLUMN_REF) && stored(part).isEmpty() && !Trees.isClock(part));
+                .anyMatch(part -> part.is(Kind.COLUMN_REF) && stored(part).isEmpty());
     }
 
     /// Whether it means the same wherever it stands.

@@ -72,6 +72,12 @@ public final class JoinTree {
         return join.usingColumns().stream().anyMatch(name::equalsIgnoreCase);
     }
 
+    /// Those of USING, but for the last one of ASOF.
+    public static List<String> equalColumns(RelationNode join) {
+        var all = join.usingColumns();
+        return join.isAsOf() && !all.isEmpty() ? all.subList(0, all.size() - 1) : all;
+    }
+
     public static boolean isKept(RelationNode leaf, RelationNode from) {
         return kept(from).stream().anyMatch(leaf::isAt);
     }

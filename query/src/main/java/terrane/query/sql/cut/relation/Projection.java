@@ -104,7 +104,7 @@ public record Projection(
     /// @return empty unless it reads a row of the FROM clause, and nothing else
     public Optional<Expr> valueAt(int place, CutScope scope) {
         return from.qualify(values.get(place))
-                .filter(value -> Trees.isFixed(value, scope.functions()))
+                .filter(value -> Trees.isStable(value, scope.functions()))
                 .filter(value -> value.has(Kind.COLUMN_REF));
     }
 }

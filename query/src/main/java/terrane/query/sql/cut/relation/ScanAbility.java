@@ -23,7 +23,10 @@ public enum ScanAbility {
 
     /// Aggregates over whole partitions as a join with groups. Tried if the scans cannot hold the
     /// partitions.
-    TOTALS;
+    TOTALS,
+
+    /// No groups of a table that is joined by its time. Tried once these were too many.
+    JOINED_ROWS;
 
     /// Whether a scan may look up the values of a joined relation. A cut for last rows or buckets
     /// would be lost if that fails.

@@ -16,8 +16,8 @@ public final class SizeGuess {
                 .thenComparing(flat -> !hasCondition(flat, select));
     }
 
-    /// Each logical table has one that names it.
-    private static boolean choosesSeries(FlatRelation flat) {
+    /// Whether it has a condition on tags, beside the one that names a logical table.
+    public static boolean choosesSeries(FlatRelation flat) {
         var table = flat.scan().table();
         long count =
                 flat.scan().spec().predicates().stream()

@@ -4,7 +4,6 @@ import static terrane.query.plan.OtherQueryException.unless;
 
 import terrane.query.sql.analyze.Binder;
 import terrane.query.sql.analyze.PredicatePushdown;
-import terrane.query.sql.analyze.TableReference;
 import terrane.query.sql.narrow.ConstantEvaluator;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.Expr.Kind;
@@ -17,22 +16,11 @@ import tools.jackson.databind.JsonNode;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
 /// Questions about parts of a syntax tree.
 public final class Trees {
-    /// They have one value in a statement, but not the same in the next. The last ones are parsed
-    /// as columns.
-    private static final Set<String> CLOCKS =
-            Set.of(
-                    "now",
-                    "get_current_timestamp",
-                    "transaction_timestamp",
-                    "current_timestamp",
-                    "localtimestamp");
-
     private Trees() {}
 
     /// An expression and all within it, without those of subqueries.
@@ -45,16 +33,14 @@ public final class Trees {
         return Expr.of(expression.unnamed().deepCopy());
     }
 
+    /// It has one value in a statement, but not the same in the next.
     public static boolean isClock(Expr part) {
-        return part.is(Kind.COLUMN_REF)
-                ? part.path().size() == 1
-                        && CLOCKS.contains(TableReference.lower(part.path().getFirst()))
-                : part.is(Kind.FUNCTION) && CLOCKS.contains(part.function());
+        return part.is(Kind.FUNCTION) && part.function().equals("now");
     }
 
     /// Whether a part names a column or an alias.
     public static boolean isName(Expr part) {
-        return part.is(Kind.COLUMN_REF) && !isClock(part);
+        return part.is(Kind.COLUMN_REF);
     }
 
     /// A copy with other expressions in the places of names, apart from those in subqueries.
@@ -150,9 +136,14 @@ public final class Trees {
         };
     }
 
-    /// Whether an expression has the same value for the same row whenever it is computed.
+    /// Whether an expression has the same value for the same row in all parts of a statement.
+    public static boolean isStable(Expr expression, FunctionKinds functions) {
+        return parts(expression).allMatch(part -> isPure(part, functions));
+    }
+
+    /// Whether it also has that value in later statements, so that a plan may depend on it.
     public static boolean isFixed(Expr expression, FunctionKinds functions) {
-        return parts(expression).allMatch(part -> isPure(part, functions) && !isClock(part));
+        return isStable(expression, functions) && parts(expression).noneMatch(Trees::isClock);
     }
 
     /// Whether a query may have another result each time that it runs over the same rows, apart

@@ -19,7 +19,7 @@ public final class GroupConditions {
             boolean isOfKeys =
                     !names.isEmpty()
                             && !Trees.hasAlias(condition, select)
-                            && Trees.isFixed(condition, scope.functions())
+                            && Trees.isStable(condition, scope.functions())
                             && !condition.has(Expr.Kind.LAMBDA)
                             && names.stream().allMatch(name -> isKey(name, select));
             if (isOfKeys

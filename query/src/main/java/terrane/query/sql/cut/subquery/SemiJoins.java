@@ -3,6 +3,7 @@ package terrane.query.sql.cut.subquery;
 import terrane.core.table.Column;
 import terrane.query.plan.TableScan;
 import terrane.query.sql.analyze.Binder;
+import terrane.query.sql.analyze.SqlType;
 import terrane.query.sql.cut.join.JoinFilter;
 import terrane.query.sql.cut.relation.Comparison;
 import terrane.query.sql.cut.relation.FlatRelation;
@@ -27,7 +28,7 @@ import java.util.stream.Stream;
 ///
 /// | condition of WHERE | is joined with |
 /// | --- | --- |
-/// | `[NOT] EXISTS (SELECT …)` | the distinct values that the subquery compares |
+/// | `[NOT] EXISTS (SELECT …)` | the distinct values that the subquery compares, or their extreme |
 /// | `x > (SELECT max(y) … WHERE tag = outer.tag)` | that aggregate for each value of the tag |
 ///
 /// Arithmetic may stand around the aggregates, and around the subquery.
@@ -58,25 +59,59 @@ public final class SemiJoins {
         this.binder = binder;
     }
 
-    /// A sample would be taken behind these joins, instead of before the conditions.
-    public void rewrite() {
-        if (select.node().has("sample") || select.from().kind() == RelationNode.Kind.EMPTY) {
-            return;
+    /// Whether a statement may have a condition for [#withExtremes].
+    public static boolean hasExists(QueryNode statement) {
+        return statement.node().findValuesAsString("subquery_type").contains("EXISTS");
+    }
+
+    /// For a statement that DuckDB runs alone. It would join each row with all greater ones before
+    /// it asks whether any exists.
+    ///
+    /// @param statement is not changed
+    /// @return empty if no extreme takes the place of a subquery
+    public static Optional<QueryNode> withExtremes(
+            QueryNode statement, Map<String, TableScan> scans, Binder binder) {
+        var root = statement.copy();
+        var queries = QueryNode.within(root.node());
+        queries.forEach(query -> Trees.keepHeadings(query, Kind.SUBQUERY, binder));
+        boolean isChanged = false;
+        for (var query : queries.reversed()) {
+            if (query.kind() == QueryNode.Kind.SELECT_NODE) {
+                isChanged |= new SemiJoins(query, scans, binder).rewrite(true);
+            }
         }
+        return isChanged ? Optional.of(root) : Optional.empty();
+    }
+
+    public void rewrite() {
+        var _ = rewrite(false);
+    }
+
+    /// A sample would be taken behind these joins, instead of before the conditions.
+    ///
+    /// @return whether the SELECT has changed
+    private boolean rewrite(boolean needsExtreme) {
+        if (select.node().has("sample") || select.from().kind() == RelationNode.Kind.EMPTY) {
+            return false;
+        }
+        boolean isChanged = false;
         for (var condition : Trees.conjuncts(select)) {
             boolean isNegated = condition.isForm("OPERATOR_NOT");
             var test = isNegated ? condition.operands().getFirst() : condition;
             boolean isJoined =
                     test.node().path("subquery_type").asString("").equals("EXISTS")
-                            ? joinExisting(test.subquery(), isNegated ? "ANTI" : "SEMI")
-                            : joinAggregate(condition);
+                            ? joinExisting(
+                                    test.subquery(), isNegated ? "ANTI" : "SEMI", needsExtreme)
+                            : !needsExtreme && joinAggregate(condition);
             if (isJoined) {
                 condition.become(binder.parse("true"));
+                isChanged = true;
             }
         }
+        return isChanged;
     }
 
-    private boolean joinExisting(QueryNode subquery, String type) {
+    private boolean joinExisting(QueryNode subquery, String type, boolean needsExtreme) {
         var inner = inner(subquery).filter(_ -> FlatRelation.isPlain(subquery, binder.functions()));
         if (inner.isEmpty()) {
             return false;
@@ -86,11 +121,54 @@ public final class SemiJoins {
         if (keys.isEmpty()) {
             return false;
         }
-        join(
-                type,
-                Trees.distinct(Trees.select(keys, subquery.from(), inner.get().own())),
-                conditions);
+        boolean hasExtreme = takeExtreme(inner.get(), conditions, keys);
+        if (needsExtreme && !hasExtreme) {
+            return false;
+        }
+        var values = Trees.select(keys, subquery.from(), inner.get().own());
+        if (hasExtreme) {
+            values.node().put("aggregate_handling", "FORCE_AGGREGATES"); // GROUP BY ALL
+        }
+        join(type, hasExtreme ? values : Trees.distinct(values), conditions);
         return true;
+    }
+
+    /// If one column of numbers or times is in an inequality and all others are in equalities, its
+    /// greatest or least value decides.
+    ///
+    /// @param keys that item is changed
+    private boolean takeExtreme(Inner inner, List<Expr> conditions, List<Expr> keys) {
+        var others = conditions.stream().filter(each -> !each.isForm("COMPARE_EQUAL")).toList();
+        if (others.size() != 1 || !others.getFirst().is(Kind.COMPARISON)) {
+            return false;
+        }
+        var named = Trees.parts(others.getFirst()).filter(this::isKey).toList();
+        var comparison =
+                Comparison.within(others.getFirst()).stream()
+                        .filter(each -> named.size() == 1 && each.subject().isAt(named.getFirst()))
+                        .findFirst();
+        for (var key : keys) {
+            var type = inner.table().storedAt(key).map(column -> SqlType.of(column.type()));
+            if (comparison.isPresent()
+                    && key.alias().orElseThrow().equals(named.getFirst().path().getLast())
+                    && type.filter(SemiJoins::isOrderedAlike).isPresent()) {
+                var extreme =
+                        Expr.call(comparison.get().isLower() ? "max" : "min", Trees.copy(key));
+                extreme.nameAs(key.alias().orElseThrow());
+                keys.set(keys.indexOf(key), extreme);
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /// Whether its values have one order in each type in which they may be compared.
+    private static boolean isOrderedAlike(SqlType type) {
+        return type.isTimestamp() || type.isInteger() || type.isFractional();
+    }
+
+    private boolean isKey(Expr part) {
+        return part.is(Kind.COLUMN_REF) && part.path().getFirst().equals(nextName());
     }
 
     private boolean joinAggregate(Expr condition) {
@@ -191,7 +269,7 @@ public final class SemiJoins {
                 && decisive(item).anyMatch(part -> AGGREGATES.matcher(part.function()).matches())
                 && decisive(item)
                         .flatMap(part -> part.operands().stream())
-                        .allMatch(each -> Trees.isFixed(each, binder.functions()))
+                        .allMatch(each -> Trees.isStable(each, binder.functions()))
                 && inner.table()
                         .resolveColumns(item)
                         .filter(each -> !inner.table().hasForeignName(each))

@@ -122,6 +122,7 @@ public final class GrainFinder {
         return switch (call.function() + ":" + all.size()) {
             case "date_trunc:2", "datetrunc:2", "date_part:2", "datepart:2" ->
                     of(all.get(1), binder.value(all.get(0)).flatMap(GrainFinder::part));
+            case "date_diff:3", "datediff:3" -> crossings(all);
             case "date_bin:2" -> of(all.get(1), buckets(all.get(0), 0));
             case "time_bucket:2" -> of(all.get(1), buckets(all.get(0), MONDAY));
             case "date_bin:3", "__date_bin:3", "time_bucket:3" ->
@@ -140,6 +141,8 @@ public final class GrainFinder {
                             binder.value(all.get(3))
                                     .flatMap(GrainFinder::keywords)
                                     .flatMap(local -> zone(all.get(2)).map(local::in)));
+            case "left:2", "substr:3", "substring:3" ->
+                    TextPrefix.of(call, types).flatMap(this::prefix);
             case "__offset:2" -> of(all.get(0), offsets(all.get(1)));
             case "__window_start:3" ->
                     find(all.get(0))
@@ -147,6 +150,20 @@ public final class GrainFinder {
             case "__span:3" -> span(all.get(0), all.get(1), all.get(2));
             default -> all.size() == 1 ? of(all.get(0), part(call.function())) : Optional.empty();
         };
+    }
+
+    /// A text does not round nanoseconds.
+    private Optional<TimeGrain> prefix(TextPrefix prefix) {
+        var unit = prefix.unit().isDateBased() ? ChronoUnit.DAYS : prefix.unit();
+        return view(prefix.time()).map(view -> view.of(TimeGrain.of(unit)));
+    }
+
+    /// `date_diff` between the time and a constant counts the ends of a part.
+    private Optional<TimeGrain> crossings(List<Expr> arguments) {
+        var times = arguments.stream().skip(1).filter(each -> each.has(Kind.COLUMN_REF)).toList();
+        return times.size() == 1 && arguments.stream().noneMatch(each -> each.has(Kind.SUBQUERY))
+                ? of(times.getFirst(), arguments.getFirst().text().flatMap(GrainFinder::part))
+                : Optional.empty();
     }
 
     /// DuckDB would round nanoseconds.

@@ -1,10 +1,9 @@
-package terrane.query.execute;
+package terrane.query.execute.given;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.cardinality.KeyNumbers;
 import terrane.core.scan.RowExpr;
-import terrane.duckdb.DuckSession;
 import terrane.query.plan.CutSelect;
 import terrane.query.plan.CutSelect.Meaning;
 
@@ -22,19 +21,15 @@ final class LookupValues {
 
     private LookupValues() {}
 
-    /// Within a step.
-    ///
-    /// @param sql has distinct rows
+    /// @param rows are distinct
     /// @param earlier the constants before this one, which its keys may use
     /// @throws TerraneException.Rejected with [Meaning.Lookup#UNFIT]
-    static RowExpr read(
-            DuckSession session, String sql, Meaning.Lookup meaning, List<RowExpr> earlier)
+    static RowExpr read(ResultSet rows, Meaning.Lookup meaning, List<RowExpr> earlier)
             throws SQLException {
         var seen = new KeyNumbers();
         var hashes = new ArrayList<Long>();
         var values = new ArrayList<Long>();
-        try (var statement = session.statement();
-                var rows = statement.executeQuery(sql)) {
+        try {
             while (rows.next()) {
                 long hash = hash(rows, meaning.keys());
                 int known = seen.size();
@@ -55,7 +50,8 @@ final class LookupValues {
         return new RowExpr.Lookup(keys, meaning.scale().isEmpty(), hashes, values);
     }
 
-    private static long hash(ResultSet row, List<Meaning.Lookup.Key> keys) throws SQLException {
+    /// @throws ArithmeticException if an integer has more than 64 bits
+    static long hash(ResultSet row, List<Meaning.Lookup.Key> keys) throws SQLException {
         long hash = 0;
         for (int i = 0; i < keys.size(); i++) {
             String key = row.getString(i + 1);

@@ -1,4 +1,4 @@
-package terrane.query.execute;
+package terrane.query.execute.given;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
@@ -9,9 +9,9 @@ import terrane.core.scan.RowExpr.Operation;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.core.table.Literal;
-import terrane.duckdb.DuckSession;
 import terrane.query.plan.CutSelect.Meaning;
 
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -31,21 +31,17 @@ record ListedValues(List<String> texts, boolean hasNull, boolean isWhole) {
     /// In files without an index, each series is searched for each of them.
     private static final int LABEL_VALUES_MAX = 500;
 
-    /// Within a step.
-    static ListedValues read(DuckSession session, String sql) throws SQLException {
-        try (var statement = session.statement();
-                var rows = statement.executeQuery(sql)) {
-            var texts = new LinkedHashSet<String>();
-            boolean hasNull = false;
-            long chars = 0;
-            while (chars <= CHARS_MAX && rows.next()) {
-                String text = rows.getString(1);
-                hasNull |= text == null;
-                chars += text != null && texts.add(text) ? text.length() + 16 : 0;
-            }
-            boolean isWhole = chars <= CHARS_MAX && rows.getMetaData().getColumnCount() == 1;
-            return new ListedValues(List.copyOf(texts), hasNull, isWhole);
+    static ListedValues read(ResultSet rows) throws SQLException {
+        var texts = new LinkedHashSet<String>();
+        boolean hasNull = false;
+        long chars = 0;
+        while (chars <= CHARS_MAX && rows.next()) {
+            String text = rows.getString(1);
+            hasNull |= text == null;
+            chars += text != null && texts.add(text) ? text.length() + 16 : 0;
         }
+        boolean isWhole = chars <= CHARS_MAX && rows.getMetaData().getColumnCount() == 1;
+        return new ListedValues(List.copyOf(texts), hasNull, isWhole);
     }
 
     /// @throws TerraneException.Rejected with code UNSUPPORTED if another method must run the query

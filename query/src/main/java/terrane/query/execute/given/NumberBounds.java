@@ -1,11 +1,11 @@
-package terrane.query.execute;
+package terrane.query.execute.given;
 
 import terrane.core.scan.RowExpr;
 import terrane.core.scan.RowExpr.Operation;
-import terrane.duckdb.DuckSession;
 import terrane.duckdb.function.PartialFunctions;
 import terrane.query.plan.CutSelect.Meaning;
 
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -33,28 +33,23 @@ final class NumberBounds {
         this.meaning = meaning;
     }
 
-    /// Within a step.
-    static RowExpr filter(DuckSession session, String sql, Meaning.Numbers meaning)
-            throws SQLException {
+    static RowExpr filter(ResultSet rows, Meaning.Numbers meaning) throws SQLException {
         var bounds = new NumberBounds(meaning);
-        return bounds.read(session, sql) ? bounds.filter() : PieceConstants.TRUE;
+        return bounds.read(rows) ? bounds.filter() : PieceConstants.TRUE;
     }
 
     /// @return false if the tag has too many values
-    private boolean read(DuckSession session, String sql) throws SQLException {
-        try (var statement = session.statement();
-                var rows = statement.executeQuery(sql)) {
-            long chars = 0;
-            while (chars <= CHARS_MAX && rows.next()) {
-                String least = rows.getString(1);
-                String key = meaning.tagId().isPresent() ? rows.getString(3) : "";
-                if (least != null && key != null) {
-                    ranges.add(new Range(widened(least, -1), widened(rows.getString(2), 1), key));
-                    chars += key.length() + 16;
-                }
+    private boolean read(ResultSet rows) throws SQLException {
+        long chars = 0;
+        while (chars <= CHARS_MAX && rows.next()) {
+            String least = rows.getString(1);
+            String key = meaning.tagId().isPresent() ? rows.getString(3) : "";
+            if (least != null && key != null) {
+                ranges.add(new Range(widened(least, -1), widened(rows.getString(2), 1), key));
+                chars += key.length() + 16;
             }
-            return chars <= CHARS_MAX;
         }
+        return chars <= CHARS_MAX;
     }
 
     /// @return an infinity if the number is not finite

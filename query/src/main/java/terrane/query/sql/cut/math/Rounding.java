@@ -1,4 +1,4 @@
-package terrane.query.sql.cut;
+package terrane.query.sql.cut.math;
 
 import terrane.core.scan.RowExpr;
 import terrane.core.scan.RowExpr.Operation;
@@ -6,9 +6,9 @@ import terrane.core.scan.RowExpr.RealValue;
 import terrane.core.scan.RowExpr.WholeValue;
 
 /// Makes DuckDB's kinds of rounding of the operations that the scan has.
-final class Rounding {
+public final class Rounding {
     /// Up to so many, a power of ten is exact as a double.
-    static final int DIGITS_MAX = 15;
+    public static final int DIGITS_MAX = 15;
 
     private static final RowExpr ZERO = new WholeValue(0);
     private static final RowExpr ONE = new WholeValue(1);
@@ -16,24 +16,24 @@ final class Rounding {
     private Rounding() {}
 
     /// The quotient, rounded down.
-    static RowExpr floor(RowExpr whole, long divisor) {
+    public static RowExpr floor(RowExpr whole, long divisor) {
         var below = Operation.SUBTRACT.of(truncate(Operation.ADD.of(whole, ONE), divisor), ONE);
         return Operation.IF.of(Operation.LESS.of(whole, ZERO), below, truncate(whole, divisor));
     }
 
     /// The quotient, rounded up.
-    static RowExpr ceil(RowExpr whole, long divisor) {
+    public static RowExpr ceil(RowExpr whole, long divisor) {
         var above = Operation.ADD.of(truncate(Operation.SUBTRACT.of(whole, ONE), divisor), ONE);
         return Operation.IF.of(Operation.LESS.of(ZERO, whole), above, truncate(whole, divisor));
     }
 
     /// The quotient, rounded towards zero.
-    static RowExpr truncate(RowExpr whole, long divisor) {
+    public static RowExpr truncate(RowExpr whole, long divisor) {
         return Operation.DIVIDE.of(whole, new WholeValue(divisor));
     }
 
     /// The quotient, with halves rounded away from zero.
-    static RowExpr nearest(RowExpr whole, long divisor) {
+    public static RowExpr nearest(RowExpr whole, long divisor) {
         var half =
                 Operation.IF.of(
                         Operation.LESS.of(whole, ZERO),
@@ -43,7 +43,7 @@ final class Rounding {
     }
 
     /// A double without its fraction.
-    static RowExpr truncate(RowExpr real) {
+    public static RowExpr truncate(RowExpr real) {
         return Operation.IF.of(
                 Operation.LESS.of(real, new RealValue(0)),
                 Operation.CEIL.of(real),
@@ -51,7 +51,7 @@ final class Rounding {
     }
 
     /// A double with so many digits behind the point. One that is too large for them stays.
-    static RowExpr toDigits(RowExpr real, int digits) {
+    public static RowExpr toDigits(RowExpr real, int digits) {
         var power = new RealValue((double) Math.powExact(10L, digits));
         var scaled = Operation.MULTIPLY.of(real, power);
         var isFinite =
