@@ -83,6 +83,10 @@ public record FormatLevel(int number) implements Comparable<FormatLevel> {
     /// with [#GROWTH].
     public static final FormatLevel PERIODS = GROWTH;
 
+    /// Lets the windows of pieces have further keys, any order, and two operands. It came with
+    /// [#GROWTH].
+    public static final FormatLevel SORTED_WINDOWS = GROWTH;
+
     /// The highest level that this program knows.
     public static final FormatLevel CURRENT = GROWTH;
 

@@ -124,6 +124,29 @@ class PieceLevelTest {
 
     @ParameterizedTest
     @CsvSource({"19, false", "20, true"})
+    void sortedWindowsNeedTheirLevel(int level, boolean computes, @TempDir Path folder)
+            throws Exception {
+        var cluster = new FakeCluster();
+        cluster.level = new FormatLevel(level);
+        try (var frontend = new FakeFrontend(cluster, folder)) {
+            assertThat(frontend.post("/write?db=public", "cpu,host=a usage=1 7").statusCode())
+                    .isEqualTo(204);
+
+            for (String window :
+                    List.of(
+                            "rank() OVER (PARTITION BY host ORDER BY usage)",
+                            "lag(usage) OVER (PARTITION BY host, usage > 1 ORDER BY $)",
+                            "covar_pop(usage, -usage) OVER (PARTITION BY host ORDER BY $)")) {
+                String query = "EXPLAIN SELECT %s FROM cpu WHERE usage > 0".formatted(window);
+                String plan = frontend.sql(query.replace("$", "greptime_timestamp"));
+
+                assertThat(plan.contains("__window_0")).as(plan).isEqualTo(computes);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"19, false", "20, true"})
     void calendarsNeedTheirLevel(int level, boolean reads, @TempDir Path folder) throws Exception {
         var cluster = new FakeCluster();
         cluster.level = new FormatLevel(level);

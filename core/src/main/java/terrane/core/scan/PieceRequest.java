@@ -37,6 +37,11 @@ public record PieceRequest(
         this(rows, filters, shape, windows, false);
     }
 
+    /// Why a region gives up.
+    public static String tooMany(String what) {
+        return "a piece has so many %s that DuckDB is faster".formatted(what);
+    }
+
     /// See [#mayBeCutAgain].
     public PieceRequest refusable() {
         return new PieceRequest(rows, filters, shape, windows, true);

@@ -9,12 +9,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Window functions over partitions by tags, in order of time. A scan computes them before the rest
-/// of a [PieceRequest], which reads them as fields. From format level 10 on.
+/// Window functions over partitions by tags. A scan computes them before the rest of a
+/// [PieceRequest], which reads them as fields. From format level 10 on.
 ///
 /// @param tagIds have one value in a partition
 /// @param filters choose the rows that the functions see; no others reach the rest
-/// @param functions an operand may read the functions before its own
+/// @param functions the expressions of one may read those before it
 /// @param isReported whether the region sends a hash of each partition, because another region may
 ///   have rows of it too
 /// @param labels of a physical table, if these are what has one value in a partition. The scan
@@ -66,18 +66,38 @@ public record Windows(
         SPREAD,
 
         /// Of doubles. From format level 19 on.
-        PERCENTILE;
+        PERCENTILE,
+
+        /// The sum of the products of two doubles' deviations from their means, in the rows in
+        /// which the first is not null. From format level 20 on.
+        JOINT_SPREAD;
 
         /// Whether it takes the value of one row, which may then be a text.
         public boolean picksRow() {
             return compareTo(COUNT) < 0;
+        }
+
+        public boolean skipsNulls() {
+            return this != FIRST && this != LAST;
+        }
+
+        /// The same for the opposite order.
+        public Kind mirrored() {
+            return switch (this) {
+                case FIRST -> LAST;
+                case LAST -> FIRST;
+                case FIRST_PRESENT -> LAST_PRESENT;
+                case LAST_PRESENT -> FIRST_PRESENT;
+                case COUNT, SUM, MIN, MAX, SPREAD, PERCENTILE, JOINT_SPREAD -> this;
+            };
         }
     }
 
     /// The rows around one row, from `first` to `last`. Both count from that row, and the least and
     /// the greatest integer mean no bound.
     ///
-    /// @param isByTime whether they count units of the time index, and not rows
+    /// @param isByTime whether they count units of the time index, and not rows. With sort keys
+    ///   they then count groups of rows with equal keys
     public record Frame(boolean isByTime, long first, long last) {
         /// The same rows, if the frame was meant for descending times.
         public Frame mirrored() {
@@ -89,21 +109,75 @@ public record Windows(
         }
     }
 
+    /// How one function divides and orders the rows of a partition. From format level 20 on, but
+    /// for [#BY_TIME]. A text is a column.
+    ///
+    /// @param keys a frame has only rows with the same values of these
+    /// @param order rows with equal keys stay in order of time
+    public record Sorting(List<RowExpr> keys, List<PieceRequest.SortKey> order) {
+        public static final Sorting BY_TIME = new Sorting(List.of(), List.of());
+
+        public Sorting {
+            keys = List.copyOf(keys);
+            order = List.copyOf(order);
+        }
+
+        public Stream<RowExpr> expressions() {
+            return Stream.concat(keys.stream(), order.stream().map(PieceRequest.SortKey::value));
+        }
+    }
+
     /// @param type of the result
     /// @param percentile present for [Kind#PERCENTILE]
+    /// @param second the other operand of [Kind#JOINT_SPREAD]
     public record Function(
             Kind kind,
             RowExpr operand,
             Frame frame,
             ColumnType type,
-            Optional<Percentile> percentile) {
+            Optional<Percentile> percentile,
+            Optional<RowExpr> second,
+            Sorting sorting) {
         public Function(Kind kind, RowExpr operand, Frame frame, ColumnType type) {
-            this(kind, operand, frame, type, Optional.empty());
+            this(kind, operand, frame, type, Optional.empty(), Optional.empty(), Sorting.BY_TIME);
         }
 
         public static Function of(Percentile percentile, RowExpr operand, Frame frame) {
             return new Function(
-                    Kind.PERCENTILE, operand, frame, ColumnType.FLOAT64, Optional.of(percentile));
+                    Kind.PERCENTILE,
+                    operand,
+                    frame,
+                    ColumnType.FLOAT64,
+                    Optional.of(percentile),
+                    Optional.empty(),
+                    Sorting.BY_TIME);
+        }
+
+        public static Function ofPairs(RowExpr first, RowExpr second, Frame frame) {
+            return new Function(
+                    Kind.JOINT_SPREAD,
+                    first,
+                    frame,
+                    ColumnType.FLOAT64,
+                    Optional.empty(),
+                    Optional.of(second),
+                    Sorting.BY_TIME);
+        }
+
+        public Function with(Sorting other) {
+            return new Function(kind, operand, frame, type, percentile, second, other);
+        }
+
+        public boolean sorts() {
+            return !sorting.equals(Sorting.BY_TIME);
+        }
+
+        public Stream<RowExpr> operands() {
+            return Stream.concat(Stream.of(operand), second.stream());
+        }
+
+        public Stream<RowExpr> expressions() {
+            return Stream.concat(operands(), sorting.expressions());
         }
     }
 
@@ -146,7 +220,12 @@ public record Windows(
     }
 
     Stream<RowExpr> expressions() {
-        return Stream.concat(filters.stream(), functions.stream().map(Function::operand));
+        return Stream.concat(filters.stream(), functions.stream().flatMap(Function::expressions));
+    }
+
+    /// Whether a function has another [Sorting] than by time.
+    public boolean sorts() {
+        return functions.stream().anyMatch(Function::sorts);
     }
 
     /// Whether a condition on some columns drops only whole partitions, and so may come first.

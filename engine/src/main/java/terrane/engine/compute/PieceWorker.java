@@ -268,8 +268,7 @@ public final class PieceWorker {
     }
 
     public static TerraneException tooLarge(String what) {
-        return TerraneException.rejected(
-                ErrorCode.UNSUPPORTED, "a piece has so many %s that DuckDB is faster", what);
+        return TerraneException.rejected(ErrorCode.UNSUPPORTED, "%s", PieceRequest.tooMany(what));
     }
 
     /// Whether a row of some times could change the result.

@@ -7,6 +7,7 @@ import terrane.core.scan.Windows;
 import terrane.core.table.ColumnType;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 
 /// Computes a window function for all rows of a partition, in a time that does not depend on the
@@ -50,9 +51,15 @@ final class FrameAggregates {
     /// @param values of its operand
     /// @throws ArithmeticException if a sum overflows, or a spread is not finite
     ColumnValues compute(Windows.Function function, ColumnValues values) {
+        return compute(function, List.of(values));
+    }
+
+    /// The same with the values of each operand.
+    ColumnValues compute(Windows.Function function, List<ColumnValues> operands) {
+        var values = operands.getFirst();
         return function.kind().picksRow()
                 ? Columns.gather(values, pick(function.kind(), values))
-                : reduce(function, values);
+                : reduce(function, values, operands.getLast());
     }
 
     /// For each row the place of the row whose value it gets; -1 for none.
@@ -84,7 +91,8 @@ final class FrameAggregates {
         return nearest;
     }
 
-    private ColumnValues reduce(Windows.Function function, ColumnValues values) {
+    private ColumnValues reduce(
+            Windows.Function function, ColumnValues values, ColumnValues second) {
         long[] counts = counts(values);
         var type = function.type();
         if (function.kind() == Windows.Kind.COUNT) {
@@ -95,19 +103,18 @@ final class FrameAggregates {
             double[] results = new double[count];
             if (function.percentile().isPresent()) {
                 new FramePercentiles(frames, doubles, function.percentile().get()).compute(results);
+            } else if (function.kind() == Windows.Kind.SPREAD || function.second().isPresent()) {
+                check(second instanceof ColumnValues.Doubles, function);
+                slide(new Spreads(doubles, (ColumnValues.Doubles) second, results));
             } else {
-                slide(
-                        function.kind() == Windows.Kind.SPREAD
-                                ? new Spreads(doubles, results)
-                                : new Reals(function.kind(), doubles, results));
+                slide(new Reals(function.kind(), doubles, results));
             }
             check(type.physical() == ColumnType.Physical.DOUBLE, function);
             return new ColumnValues.Doubles(0, type, validity, results);
         }
         check(
                 type.physical() == ColumnType.Physical.LONG
-                        && function.kind() != Windows.Kind.SPREAD
-                        && function.percentile().isEmpty(),
+                        && function.kind().compareTo(Windows.Kind.SPREAD) < 0,
                 function);
         long[] results = new long[count];
         slide(new Wholes(function.kind(), (ColumnValues.Longs) values, results));
@@ -250,38 +257,48 @@ final class FrameAggregates {
         }
     }
 
-    /// A part has a count, a mean and squared deviations. The last place is that of the later part.
+    /// A part has a count, two means and the products of deviations. The last place is that of the
+    /// later part.
     private final class Spreads implements Parts {
         private final ColumnValues.Doubles values;
+        private final double[] others;
         private final double[] results;
         private final int[] counts;
         private final double[] means;
-        private final double[] squares;
+        private final double[] otherMeans;
+        private final double[] products;
         private final int later;
 
-        Spreads(ColumnValues.Doubles values, double[] results) {
+        /// @param others the same values, for their squared deviations
+        Spreads(ColumnValues.Doubles values, ColumnValues.Doubles others, double[] results) {
             this.values = values;
+            this.others = others.values();
             this.results = results;
             this.later = frames.longest() + 1;
             this.counts = new int[later + 1];
             this.means = new double[later + 1];
-            this.squares = new double[later + 1];
+            this.otherMeans = new double[later + 1];
+            this.products = new double[later + 1];
         }
 
         private void clear(int place) {
             counts[place] = 0;
             means[place] = 0;
-            squares[place] = 0;
+            otherMeans[place] = 0;
+            products[place] = 0;
         }
 
         /// Puts the part at one place, with a row added, at another.
         private void add(int source, int row, int target) {
             boolean isNull = values.isNull(row);
+            int size = counts[source] + (isNull ? 0 : 1);
             double delta = isNull ? 0 : values.values()[row] - means[source];
-            counts[target] = counts[source] + (isNull ? 0 : 1);
-            means[target] = means[source] + (isNull ? 0 : delta / counts[target]);
-            squares[target] =
-                    squares[source] + (isNull ? 0 : delta * (values.values()[row] - means[target]));
+            double other = isNull ? otherMeans[source] : others[row];
+            counts[target] = size;
+            means[target] = means[source] + delta / Math.max(1, size);
+            otherMeans[target] =
+                    otherMeans[source] + (other - otherMeans[source]) / Math.max(1, size);
+            products[target] = products[source] + delta * (other - otherMeans[target]);
         }
 
         @Override
@@ -304,8 +321,11 @@ final class FrameAggregates {
                     (double) counts[from]
                             * counts[later]
                             / Math.max(1, counts[from] + counts[later]);
-            double delta = weight == 0 ? 0 : means[later] - means[from];
-            results[row] = squares[from] + squares[later] + delta * delta * weight;
+            double between =
+                    weight == 0
+                            ? 0
+                            : (means[later] - means[from]) * (otherMeans[later] - otherMeans[from]);
+            results[row] = products[from] + products[later] + between * weight;
             if (!Double.isFinite(results[row])) {
                 throw new ArithmeticException("a variance is not finite");
             }

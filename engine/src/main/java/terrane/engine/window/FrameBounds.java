@@ -62,6 +62,31 @@ record FrameBounds(int[] from, int[] to, int rowCount) {
         return between(starts, count, times.length);
     }
 
+    /// One frame with all rows.
+    static FrameBounds whole(int rowCount) {
+        return new FrameBounds(new int[1], new int[] {rowCount}, rowCount);
+    }
+
+    /// A frame from the first row on, and one from each change on.
+    static FrameBounds ofChanges(boolean[] changes) {
+        int[] starts = new int[changes.length + 1];
+        int count = 1;
+        for (int row = 1; row < changes.length; row++) {
+            starts[count] = row;
+            count += changes[row] ? 1 : 0;
+        }
+        return between(starts, count, changes.length);
+    }
+
+    /// For each row the number of its frame, if these follow each other.
+    long[] numbers() {
+        long[] numbers = new long[rowCount];
+        for (int i = 0; i < from.length; i++) {
+            Arrays.fill(numbers, from[i], to[i], i);
+        }
+        return numbers;
+    }
+
     /// @param starts has room for one more
     private static FrameBounds between(int[] starts, int count, int rowCount) {
         starts[count] = rowCount;
@@ -78,50 +103,47 @@ record FrameBounds(int[] from, int[] to, int rowCount) {
         return longest;
     }
 
-    /// Cuts the frame of each row at the ends of its bucket.
-    void keepWithin(FrameBounds buckets) {
-        for (int bucket = 0; bucket < buckets.from.length; bucket++) {
-            int first = buckets.from[bucket];
-            int end = buckets.to[bucket];
-            for (int row = first; row < end; row++) {
-                from[row] = Math.max(first, Math.min(end, from[row]));
-                to[row] = Math.max(first, Math.min(end, to[row]));
+    /// The frames within each of some parts of the rows.
+    ///
+    /// @param measures ascend within a part; needed only for a frame that does not count rows
+    static FrameBounds of(Windows.Frame frame, long[] measures, FrameBounds parts) {
+        int[] from = new int[parts.rowCount];
+        int[] to = new int[parts.rowCount];
+        int rowsBefore = Math.clamp(frame.first(), -from.length, from.length);
+        int rowsBehind = Math.clamp(frame.last(), -from.length - 1, from.length) + 1;
+        for (int part = 0; part < parts.from.length; part++) {
+            int first = parts.from[part];
+            int end = parts.to[part];
+            if (frame.isByTime()) {
+                byMeasure(frame.first(), false, measures, first, end, from);
+                byMeasure(frame.last(), true, measures, first, end, to);
+            } else {
+                byRows(rowsBefore, first, end, from);
+                byRows(rowsBehind, first, end, to);
             }
         }
-    }
-
-    /// @param times ascending; needed only for a frame by time
-    static FrameBounds of(Windows.Frame frame, long[] times, int count) {
-        int[] from = new int[count];
-        int[] to = new int[count];
-        if (frame.isByTime()) {
-            byTime(frame.first(), false, times, from);
-            byTime(frame.last(), true, times, to);
-        } else {
-            byRows(Math.clamp(frame.first(), -count, count), from);
-            byRows(Math.clamp(frame.last(), -count - 1, count) + 1, to);
-        }
-        for (int row = 0; row < count; row++) {
+        for (int row = 0; row < from.length; row++) {
             to[row] = Math.max(from[row], to[row]);
         }
         return new FrameBounds(from, to);
     }
 
-    private static void byRows(int offset, int[] places) {
-        for (int row = 0; row < places.length; row++) {
-            places[row] = Math.max(0, Math.min(places.length, row + offset));
+    private static void byRows(int offset, int first, int end, int[] places) {
+        for (int row = first; row < end; row++) {
+            places[row] = Math.max(first, Math.min(end, row + offset));
         }
     }
 
     /// @param isBehind whether the place lies behind the rows at that distance, or before them
-    private static void byTime(long offset, boolean isBehind, long[] times, int[] places) {
+    private static void byMeasure(
+            long offset, boolean isBehind, long[] measures, int first, int end, int[] places) {
         boolean isBounded = offset != Long.MIN_VALUE && offset != Long.MAX_VALUE;
-        int place = offset == Long.MAX_VALUE ? places.length : 0;
-        for (int row = 0; row < places.length; row++) {
-            long bound = isBounded ? Math.addExact(times[row], offset) : 0;
+        int place = offset == Long.MAX_VALUE ? end : first;
+        for (int row = first; row < end; row++) {
+            long bound = isBounded ? Math.addExact(measures[row], offset) : 0;
             while (isBounded
-                    && place < places.length
-                    && (times[place] < bound || (isBehind && times[place] == bound))) {
+                    && place < end
+                    && (measures[place] < bound || (isBehind && measures[place] == bound))) {
                 place++;
             }
             places[row] = place;

@@ -1,5 +1,6 @@
 package terrane.engine.window;
 
+import terrane.core.scan.RowExpr;
 import terrane.core.scan.Windows;
 
 /// How far the frames of some functions reach around a row. So a partition that is too large to
@@ -9,15 +10,15 @@ record FrameReach(Windows windows) {
     /// that are arbitrarily early.
     boolean isBounded() {
         return windows.buckets().isPresent()
-                || windows.functions().stream()
-                        .allMatch(each ->
-                                each.frame().last() != Long.MAX_VALUE
-                                        && (each.frame().first() != Long.MIN_VALUE
-                                                || (each.kind() != Windows.Kind.SPREAD
-                                                        && each.percentile().isEmpty()))
-                                        && each.operand()
-                                                .columnIds()
-                                                .noneMatch(Windows::isFunction));
+                || windows.functions().stream().allMatch(FrameReach::isBounded);
+    }
+
+    private static boolean isBounded(Windows.Function function) {
+        boolean hasOneState = function.kind().compareTo(Windows.Kind.SPREAD) < 0;
+        return function.frame().last() != Long.MAX_VALUE
+                && (function.frame().first() != Long.MIN_VALUE || hasOneState)
+                && !function.sorts()
+                && function.operands().flatMap(RowExpr::columnIds).noneMatch(Windows::isFunction);
     }
 
     /// How many of the first rows have all of their frames.

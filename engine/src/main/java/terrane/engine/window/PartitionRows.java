@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -44,12 +45,18 @@ final class PartitionRows {
     private final List<int[]> places = new ArrayList<>();
 
     private @Nullable FrameBounds buckets;
+    private final Map<Windows.Sorting, SortedPartition> sortings = new HashMap<>();
 
     /// What all partitions of a scan have in common.
     ///
     /// @param request has the stored columns first, and then those of the functions
     /// @param operands by the column of their function
-    record Layout(SeriesRequest request, Windows windows, Map<Integer, RunExpr> operands) {}
+    /// @param others keys and second operands, but for columns that are taken as they are
+    record Layout(
+            SeriesRequest request,
+            Windows windows,
+            Map<Integer, RunExpr> operands,
+            Map<RowExpr, RunExpr> others) {}
 
     /// @param rows the places of its rows among the collected ones, in order of time
     record Member(SeriesTable.View series, int number, int[] rows) {}
@@ -138,7 +145,7 @@ final class PartitionRows {
             int id = Windows.columnId(i);
             int place = layout.request().place(id);
             var values =
-                    new FrameAggregates(all).compute(layout.windows().function(id), operand(id));
+                    new FrameAggregates(all).compute(layout.windows().function(id), operands(id));
             kept.columns[place] = Columns.as(layout.request().columns().get(place), values);
         }
         return kept.runs(0, chosen.length);
@@ -194,24 +201,82 @@ final class PartitionRows {
 
     private ColumnValues compute(Column column) throws IOException {
         var function = layout.windows().function(column.id());
-        var frames =
-                FrameBounds.of(
-                        function.frame(),
-                        function.frame().isByTime() ? times() : new long[0],
-                        rows.length);
-        if (layout.windows().buckets().isPresent()) {
-            frames.keepWithin(buckets());
+        var values = operands(column.id());
+        long[] times = function.frame().isByTime() ? times() : new long[0];
+        if (function.sorts()) {
+            return Columns.as(column, sorted(function.sorting()).compute(function, values, times));
         }
-        var values = operand(column.id());
+        var parts =
+                layout.windows().buckets().isPresent() ? buckets() : FrameBounds.whole(rows.length);
+        var frames = FrameBounds.of(function.frame(), times, parts);
         var before = earlier.get(column.id());
         return Columns.as(
                 column,
                 before == null
                         ? new FrameAggregates(frames).compute(function, values)
-                        : before.compute(frames, values));
+                        : before.compute(frames, values.getFirst()));
+    }
+
+    private SortedPartition sorted(Windows.Sorting sorting) throws IOException {
+        var known = sortings.get(sorting);
+        if (known != null) {
+            return known;
+        }
+        var partKeys = new ArrayList<long[]>();
+        if (layout.windows().buckets().isPresent()) {
+            partKeys.add(buckets().numbers());
+        }
+        for (var key : sorting.keys()) {
+            partKeys.addAll(SortValues.of(value(key), rows.length, false, false));
+        }
+        var sortKeys = new ArrayList<long[]>();
+        for (var key : sorting.order()) {
+            sortKeys.addAll(
+                    SortValues.of(
+                            value(key.value()),
+                            rows.length,
+                            key.isDescending(),
+                            key.hasNullsFirst()));
+        }
+        var sorted = new SortedPartition(partKeys, sortKeys, rows.length);
+        sortings.put(sorting, sorted);
+        return sorted;
+    }
+
+    private ColumnValues value(RowExpr expression) throws IOException {
+        var computed = layout.others().get(expression);
+        if (computed != null) {
+            return evaluate(computed);
+        }
+        int id = ((RowExpr.Stored) expression).columnId();
+        int place = layout.request().place(id);
+        return place < 0 ? tagValues(id) : column(place);
+    }
+
+    /// @param id of a tag of texts
+    private ColumnValues tagValues(int id) {
+        byte[] @Nullable [] texts = new byte[runs.size()][];
+        Arrays.setAll(texts, i -> WindowStage.tagValue(runs.get(i), id));
+        int[] codes = new int[rows.length];
+        for (int i = 0; i < places.size(); i++) {
+            for (int place : places.get(i)) {
+                codes[place] = i;
+            }
+        }
+        var validity = Columns.validity(rows.length, row -> texts[codes[row]] != null);
+        byte[][] present = new byte[texts.length][];
+        Arrays.setAll(present, i -> Objects.requireNonNullElse(texts[i], new byte[0]));
+        return new ColumnValues.Bytes(id, ColumnType.STRING, validity, present, codes);
     }
 
     /// @param columnId of a function
+    private List<ColumnValues> operands(int columnId) throws IOException {
+        var second = layout.windows().function(columnId).second();
+        return second.isEmpty()
+                ? List.of(operand(columnId))
+                : List.of(operand(columnId), value(second.get()));
+    }
+
     private ColumnValues operand(int columnId) throws IOException {
         var computed = layout.operands().get(columnId);
         if (computed != null) {

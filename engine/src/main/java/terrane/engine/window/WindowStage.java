@@ -38,7 +38,7 @@ public final class WindowStage {
 
     private static final int RUN_BYTES = 16;
 
-    /// What a function needs for each row while it is computed.
+    /// What a function or a key of its sorting needs for each row while it is computed.
     private static final int FUNCTION_BYTES = 24;
 
     private final PartitionRows.Layout layout;
@@ -46,6 +46,10 @@ public final class WindowStage {
     private final RunExpr onTags;
     private final RunExpr onRows;
     private final boolean hasSteps;
+
+    /// What a row takes while its partition is computed.
+    private final long bytesOfRow;
+
     private final RowCollector rows;
     private final int[] selected = new int[RunExpr.ROWS_MAX];
     private final List<Integer> tagIds;
@@ -129,6 +133,10 @@ public final class WindowStage {
         this.onTags = all(filters.stream().filter(this::readsOnlyTags));
         this.onRows = all(filters.stream().filter(each -> !readsOnlyTags(each)));
         this.hasSteps = new FrameReach(windows).isBounded();
+        var sortings = windows.functions().stream().map(Windows.Function::sorting).distinct();
+        long keyCount = sortings.flatMap(Windows.Sorting::expressions).count();
+        this.bytesOfRow =
+                FUNCTION_BYTES * (windows.functions().size() + keyCount) + rowBytes(stored);
         this.rows = rows;
         this.tagIds = stored.schema().tags().stream().map(Column::id).toList();
         FrameAggregates.check(tagIds.containsAll(windows.tagIds()), windows.tagIds());
@@ -172,18 +180,36 @@ public final class WindowStage {
 
     private static PartitionRows.Layout layout(Windows windows, SeriesRequest request) {
         var operands = new HashMap<Integer, RunExpr>();
+        var others = new HashMap<RowExpr, RunExpr>();
         for (int i = 0; i < windows.functions().size(); i++) {
             int own = Windows.columnId(i);
             var function = windows.function(own);
             FrameAggregates.check(
-                    function.operand().columnIds().allMatch(id -> id < own), function);
+                    function.expressions().flatMap(RowExpr::columnIds).allMatch(id -> id < own),
+                    function);
+            FrameAggregates.check(!function.sorts() || !windows.dropsRows(), function);
+            function.expressions()
+                    .skip(1)
+                    .filter(each -> !isComparedAsItIs(each, request))
+                    .forEach(each -> others.computeIfAbsent(each, _ -> new RunExpr(each, request)));
             FrameAggregates.check(
                     function.percentile().stream().allMatch(Percentile::isValid), function);
             if (!isTakenAsItIs(function, request)) {
                 operands.put(own, new RunExpr(function.operand(), request));
             }
         }
-        return new PartitionRows.Layout(request, windows, operands);
+        return new PartitionRows.Layout(request, windows, operands, others);
+    }
+
+    /// Whether a key is a text, or a field or time whose bits have its order.
+    private static boolean isComparedAsItIs(RowExpr key, SeriesRequest request) {
+        if (!(key instanceof RowExpr.Stored(int id))) {
+            return false;
+        }
+        var type = request.schema().column(id).map(Column::type);
+        FrameAggregates.check(type.isPresent(), key);
+        return type.orElseThrow().physical() == ColumnType.Physical.BYTES
+                || (request.place(id) >= 0 && type.orElseThrow() != ColumnType.UINT64);
     }
 
     /// Whether the operand is a field or the time, whose values need no check.
@@ -288,11 +314,15 @@ public final class WindowStage {
     private static byte[] @Nullable [] key(SeriesRun run, List<Integer> ids) {
         byte[] @Nullable [] key = new byte[ids.size()][];
         for (int i = 0; i < key.length; i++) {
-            var tag = run.series().tag(ids.get(i)).orElse(null);
-            int code = tag == null ? 0 : tag.codes()[run.number()];
-            key[i] = tag == null || code == 0 ? null : tag.value(code - 1);
+            key[i] = tagValue(run, ids.get(i));
         }
         return key;
+    }
+
+    static byte @Nullable [] tagValue(SeriesRun run, int id) {
+        var tag = run.series().tag(id).orElse(null);
+        int code = tag == null ? 0 : tag.codes()[run.number()];
+        return tag == null || code == 0 ? null : tag.value(code - 1);
     }
 
     /// Whether [#passComplete] is possible.
@@ -352,8 +382,6 @@ public final class WindowStage {
 
     private PartitionRows open(
             Partition partition, List<PartitionRows.Member> members, List<ColumnValues> collected) {
-        long bytesOfRow =
-                (long) FUNCTION_BYTES * layout.windows().functions().size() + rowBytes(stored);
         checkRoom(bytesOfRow * members.stream().mapToLong(each -> each.rows().length).sum());
         return new PartitionRows(layout, collected, members, partition.earlier);
     }

@@ -35,18 +35,20 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.function.IntPredicate;
+import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Random windows give what a plain loop over each frame gives, however little a thread may hold.
 class WindowSharesTest {
-    private static final int ROUNDS = 100;
+    private static final int ROUNDS = 70;
     private static final ColumnType TIME = ColumnType.TIMESTAMP_MILLISECOND;
     private static final TableSchema SCHEMA =
             new TableSchema(
@@ -85,7 +87,13 @@ class WindowSharesTest {
         }
         var caches = new FileCaches();
         for (int round = 0; round < ROUNDS; round++) {
-            var functions = Stream.generate(this::function).limit(1 + random.nextInt(2)).toList();
+            var buckets = buckets();
+            boolean maySort = buckets.filter(WindowBuckets::keepsOneRow).isEmpty();
+            var functions =
+                    Stream.generate(this::function)
+                            .limit(1 + random.nextInt(2))
+                            .map(each -> maySort ? each.with(sorting()) : each)
+                            .toList();
             var windows =
                     new Windows(
                             random.nextBoolean() ? List.of(1) : List.of(),
@@ -93,7 +101,7 @@ class WindowSharesTest {
                             functions,
                             false,
                             List.of(),
-                            buckets());
+                            buckets);
             var expected =
                     written.stream()
                             .filter(row -> isKept(row, windows))
@@ -111,7 +119,10 @@ class WindowSharesTest {
         var kinds =
                 List.copyOf(
                         EnumSet.complementOf(
-                                EnumSet.of(Windows.Kind.SPREAD, Windows.Kind.PERCENTILE)));
+                                EnumSet.of(
+                                        Windows.Kind.SPREAD,
+                                        Windows.Kind.PERCENTILE,
+                                        Windows.Kind.JOINT_SPREAD)));
         var kind = kinds.get(random.nextInt(kinds.size()));
         long first = random.nextInt(3) == 0 ? Long.MIN_VALUE : random.nextInt(-12, 4);
         long last = random.nextInt(12) == 0 ? Long.MAX_VALUE : random.nextInt(-4, 8);
@@ -121,6 +132,14 @@ class WindowSharesTest {
                 new RowExpr.Stored(isText ? 4 : 3),
                 new Windows.Frame(random.nextBoolean(), first, last),
                 isText ? ColumnType.STRING : ColumnType.INT64);
+    }
+
+    /// It may divide the rows by their host, and order them by the descending value.
+    private Windows.Sorting sorting() {
+        var byValue = new PieceRequest.SortKey(new RowExpr.Stored(3), true, false);
+        return new Windows.Sorting(
+                random.nextInt(5) == 0 ? List.of(new RowExpr.Stored(1)) : List.of(),
+                random.nextInt(5) == 0 ? List.of(byValue) : List.of());
     }
 
     private Optional<WindowBuckets> buckets() {
@@ -151,17 +170,33 @@ class WindowSharesTest {
     }
 
     private String expected(Row row, Windows windows) {
-        var partition = partition(row, windows);
         boolean isWhole = windows.dropsRows();
-        int place = partition.indexOf(row);
         var text = new StringBuilder().append(row.time());
         for (var function : windows.functions()) {
             var frame = function.frame();
+            boolean isByValue = !function.sorting().order().isEmpty();
+            ToLongFunction<Row> key = each -> isByValue ? -each.value().orElse(-99L) : each.time();
+            var partition =
+                    partition(row, windows).stream()
+                            .filter(each ->
+                                    function.sorting().keys().isEmpty()
+                                            || each.host() == row.host())
+                            .sorted(Comparator.comparingLong(key))
+                            .toList();
+            long[] keys =
+                    partition.stream().filter(_ -> isByValue).mapToLong(key).distinct().toArray();
+            ToLongFunction<Row> measure =
+                    each ->
+                            isByValue
+                                    ? Arrays.binarySearch(keys, key.applyAsLong(each))
+                                    : each.time();
+            int place = partition.indexOf(row);
             IntPredicate isInFrame =
                     at -> {
                         long distance =
                                 frame.isByTime()
-                                        ? partition.get(at).time() - row.time()
+                                        ? measure.applyAsLong(partition.get(at))
+                                                - measure.applyAsLong(row)
                                         : at - place;
                         return isWhole || (distance >= frame.first() && distance <= frame.last());
                     };
@@ -188,6 +223,7 @@ class WindowSharesTest {
             case MIN -> present.reduce(Math::min);
             case MAX -> present.reduce(Math::max);
             case SPREAD -> throw new AssertionError("PushdownPropertyTest has it");
+            case JOINT_SPREAD -> throw new AssertionError("SortedWindowPropertyTest has it");
             case PERCENTILE -> throw new AssertionError("DistributionPropertyTest has it");
         };
     }

@@ -532,6 +532,10 @@ public final class QueryPlanner {
     private ParsedQuery<CutSelect> cut(AnalyzedSelect select, ScanAbility ability)
             throws InterruptedException {
         var cut = planner.cut(select, ability);
+        if (cut.query().filter(CutSelect::needsSortingLevel).isPresent()
+                && !cache.level().hasIfAvailable(FormatLevel.SORTED_WINDOWS)) {
+            cut = planner.cut(select, ScanAbility.TOTALS);
+        }
         if ((cut.query().filter(CutSelect::needsTextLevel).isPresent()
                         && !cache.level().hasIfAvailable(FormatLevel.TEXTS))
                 || (cut.query().filter(CutSelect::hasBuckets).isPresent()

@@ -234,7 +234,7 @@ final class SelectRunner {
                 if (sink.hasSent()) {
                     throw e;
                 }
-                var second = secondCut(ability, plan, e, planning);
+                var second = secondCut(ability, plan, e, planning, excluded);
                 if (second.isPresent()) {
                     ability = second.get();
                 } else if (QueryPlanner.needsCutWithoutWindows(plan, e)) {
@@ -251,12 +251,25 @@ final class SelectRunner {
         }
     }
 
+    /// @param excluded stays as it is: a cut that is not possible says nothing of the others
     private static Optional<ScanAbility> secondCut(
-            ScanAbility tried, QueryPlan failed, TerraneException e, Planning planning)
+            ScanAbility tried,
+            QueryPlan failed,
+            TerraneException e,
+            Planning planning,
+            Map<Method, String> excluded)
             throws InterruptedException {
         var first = pieces(failed);
+        var known = Map.copyOf(excluded);
+        SecondCut.Cutter cutter =
+                other -> {
+                    var plan = planning.plan(other);
+                    excluded.clear();
+                    excluded.putAll(known);
+                    return pieces(plan);
+                };
         return first.isPresent()
-                ? new SecondCut(other -> pieces(planning.plan(other))).after(tried, first.get(), e)
+                ? new SecondCut(cutter).after(tried, first.get(), e)
                 : Optional.empty();
     }
 

@@ -4,6 +4,7 @@ import terrane.core.scan.PieceRequest;
 import terrane.core.scan.PieceRequest.Shape;
 import terrane.core.scan.RowExpr;
 import terrane.core.scan.ScanRequest;
+import terrane.core.scan.Windows;
 import terrane.core.table.ColumnType;
 import terrane.core.table.Table;
 import terrane.duckdb.function.PartialFunctions;
@@ -20,8 +21,13 @@ import java.util.stream.Stream;
 ///
 /// @param sql what is left for DuckDB, over the relations of the pieces
 /// @param shared results that are computed once, for several readers
+/// @param leavesWindows whether DuckDB computes one
 public record CutSelect(
-        String sql, List<Piece> pieces, List<Shared> shared, Optional<Guess> guess) {
+        String sql,
+        List<Piece> pieces,
+        List<Shared> shared,
+        Optional<Guess> guess,
+        boolean leavesWindows) {
     /// See [#partName].
     public static final String PART_PREFIX = "__partial_";
 
@@ -37,11 +43,28 @@ public record CutSelect(
                 shared.stream()
                         .map(each -> new Shared(each.relation(), each.query().at(time)))
                         .toList(),
-                guess.map(each -> each.at(time)));
+                guess.map(each -> each.at(time)),
+                leavesWindows);
     }
 
     public boolean hasWindows() {
         return pieces.stream().anyMatch(piece -> piece.request().servesWindows());
+    }
+
+    /// See [terrane.core.FormatLevel#SORTED_WINDOWS].
+    public boolean needsSortingLevel() {
+        return windows()
+                .flatMap(each -> each.functions().stream())
+                .anyMatch(each -> each.sorts() || each.second().isPresent());
+    }
+
+    /// How many window functions the scans compute.
+    public int windowCount() {
+        return windows().mapToInt(each -> each.functions().size()).sum();
+    }
+
+    private Stream<Windows> windows() {
+        return pieces.stream().flatMap(piece -> piece.request().windows().stream());
     }
 
     /// Whether a partition of a window may lie in several regions, and is not one bucket of some
@@ -145,7 +168,7 @@ public record CutSelect(
                 pieces.stream()
                         .map(piece -> piece.request().hasTopOfSpans() ? piece.withAllRows() : piece)
                         .toList();
-        return new CutSelect(sql, others, shared, guess);
+        return new CutSelect(sql, others, shared, guess, leavesWindows);
     }
 
     /// Whether no piece has more than so many first rows of a region or of a group.
@@ -178,11 +201,11 @@ public record CutSelect(
     /// Fails if the first try does.
     public CutSelect withoutSecondTry() {
         var only = guess.map(old -> new Guess(old.relation(), old.shape(), old.check(), false));
-        return new CutSelect(sql, pieces, shared, only);
+        return new CutSelect(sql, pieces, shared, only, leavesWindows);
     }
 
     public CutSelect withoutFirstTry() {
-        return new CutSelect(sql, pieces, shared, Optional.empty());
+        return new CutSelect(sql, pieces, shared, Optional.empty(), leavesWindows);
     }
 
     /// Whether a scan is narrowed by other relations, which no other method does.

@@ -56,13 +56,16 @@ public record PieceText(CutSelect.Piece piece) {
         var functions = new ArrayList<String>();
         for (var each : windows.functions()) {
             functions.add(
-                    "%s = %s over %s %s to %s"
+                    "%s = %s over %s %s to %s%s"
                             .formatted(
                                     Windows.columnName(functions.size()),
-                                    call(each.kind().name(), List.of(each.operand())),
-                                    each.frame().isByTime() ? "times" : "rows",
+                                    call(each.kind().name(), each.operands().toList()),
+                                    !each.frame().isByTime()
+                                            ? "rows"
+                                            : each.sorting().order().isEmpty() ? "times" : "groups",
                                     bound(each.frame().first()),
-                                    bound(each.frame().last())));
+                                    bound(each.frame().last()),
+                                    sorting(each.sorting())));
         }
         windows.buckets()
                 .filter(WindowBuckets::keepsOneRow)
@@ -82,6 +85,15 @@ public record PieceText(CutSelect.Piece piece) {
                 + list(" of the rows with ", windows.filters().stream().map(this::text));
     }
 
+    private String sorting(Windows.Sorting sorting) {
+        return list(" with the same ", sorting.keys().stream().map(this::text))
+                + list(" by ", sorting.order().stream().map(this::sortKey));
+    }
+
+    private String sortKey(PieceRequest.SortKey key) {
+        return text(key.value()) + (key.isDescending() ? " DESC" : "");
+    }
+
     private static String bound(long offset) {
         if (offset == Long.MIN_VALUE || offset == Long.MAX_VALUE) {
             return offset < 0 ? "first" : "last";
@@ -90,9 +102,7 @@ public record PieceText(CutSelect.Piece piece) {
     }
 
     private String top(Shape.Top top) {
-        var keys =
-                top.keys().stream()
-                        .map(key -> text(key.value()) + (key.isDescending() ? " DESC" : ""));
+        var keys = top.keys().stream().map(this::sortKey);
         return "the first %d rows%s%s"
                 .formatted(
                         top.count(),

@@ -85,7 +85,7 @@ class SerialSessionTest {
         new SelectExecutor(database)
                 .cuts()
                 .execute(
-                        new CutSelect(LARGE, List.of(), List.of(), Optional.empty()),
+                        new CutSelect(LARGE, List.of(), List.of(), Optional.empty(), false),
                         none,
                         TIMEOUT,
                         result);

@@ -46,6 +46,9 @@ final class PieceCodec {
 
     private static final int TOP_OF_COMPUTED = 16;
 
+    /// In the place of a function's kind: its sorting follows, and then the function.
+    private static final int SORTED = 255;
+
     private PieceCodec() {}
 
     static Stream<MessageType<?>> all() {
@@ -191,6 +194,11 @@ final class PieceCodec {
     }
 
     private static void function(ByteWriter out, Windows.Function function) {
+        if (function.sorts()) {
+            out.u8(SORTED)
+                    .list(function.sorting().keys(), PieceCodec::expression)
+                    .list(function.sorting().order(), PieceCodec::sortKey);
+        }
         expression(constant(out, function.kind()), function.operand());
         var frame = function.frame();
         function.type()
@@ -200,16 +208,26 @@ final class PieceCodec {
                         constant(out, each.method())
                                 .i64(Double.doubleToRawLongBits(each.fraction()))
                                 .string(each.decimal()));
+        function.second().ifPresent(each -> expression(out, each));
     }
 
     private static Windows.Function function(ByteReader in) {
-        var kind = constant(in, Windows.Kind.values());
+        int first = in.u8();
+        var sorting =
+                first == SORTED
+                        ? new Windows.Sorting(expressions(in, 0), in.list(PieceCodec::sortKey))
+                        : Windows.Sorting.BY_TIME;
+        var kind = constant(in, first == SORTED ? in.u8() : first, Windows.Kind.values());
         return new Windows.Function(
                 kind,
                 expression(in, 0),
                 new Windows.Frame(in.bool(), in.signed(), in.signed()),
                 ColumnType.decode(in),
-                kind == Windows.Kind.PERCENTILE ? Optional.of(percentile(in)) : Optional.empty());
+                kind == Windows.Kind.PERCENTILE ? Optional.of(percentile(in)) : Optional.empty(),
+                kind == Windows.Kind.JOINT_SPREAD
+                        ? Optional.of(expression(in, 0))
+                        : Optional.empty(),
+                sorting);
     }
 
     private static Percentile percentile(ByteReader in) {
@@ -283,9 +301,13 @@ final class PieceCodec {
 
     private static Shape.Top top(ByteReader in, boolean hasTies) {
         return new Shape.Top(
-                in.list(k -> new SortKey(expression(k, 0), k.bool(), k.bool())),
+                in.list(PieceCodec::sortKey),
                 in.varint32(),
                 hasTies ? constant(in, Ties.values()) : Ties.ANY);
+    }
+
+    private static SortKey sortKey(ByteReader in) {
+        return new SortKey(expression(in, 0), in.bool(), in.bool());
     }
 
     private static void sortKey(ByteWriter out, SortKey key) {
@@ -389,7 +411,10 @@ final class PieceCodec {
     }
 
     private static <E> E constant(ByteReader in, E[] all) {
-        int number = in.u8();
+        return constant(in, in.u8(), all);
+    }
+
+    private static <E> E constant(ByteReader in, int number, E[] all) {
         if (number >= all.length) {
             throw in.corrupt("unknown constant " + number);
         }

@@ -264,6 +264,24 @@ class PieceCodecTest {
                                 + " YEAR_START");
     }
 
+    @Test
+    void bytesOfSortedWindowsNeverChange() {
+        var sorting =
+                new Windows.Sorting(
+                        List.of(new RowExpr.Stored(5)),
+                        List.of(new PieceRequest.SortKey(new RowExpr.Stored(6), true, false)));
+        var function =
+                Windows.Function.ofPairs(
+                        new RowExpr.Stored(7),
+                        new RowExpr.Stored(8),
+                        new Windows.Frame(true, 0, 1));
+        var windows = new Windows(List.of(1), List.of(), List.of(function.with(sorting)), true);
+
+        checkPiece(
+                "ff" + "010405" + "0104060100" + "0a0407" + "010002" + "0d" + "0408" + "0103",
+                piece(List.of(), new PieceRequest.Shape.Filtered()).withWindows(windows));
+    }
+
     private static void checkFilters(String lastBytes, RowExpr... filters) {
         checkPiece(lastBytes, List.of(filters), new PieceRequest.Shape.Filtered());
     }

@@ -46,11 +46,15 @@ public record PieceLimits(
         // Several datanodes cannot compute every aggregate. A second piece of one mention lists the
         // values of a tag.
         return new PieceLimits(
-                select.isNarrowedLate() || select.hasWindows() ? NARROWED_ROWS_MAX : ROWS_MAX,
-                hasOneReader || select.pieces().size() > 1,
-                false,
-                false,
-                false);
+                rowsMax(select), hasOneReader || select.pieces().size() > 1, false, false, false);
+    }
+
+    /// To send the rows of a scan's windows takes half as long as DuckDB needs for these.
+    private static long rowsMax(CutSelect select) {
+        if (select.windowCount() > 0 && !select.leavesWindows()) {
+            return Long.MAX_VALUE;
+        }
+        return select.isNarrowedLate() || select.hasWindows() ? NARROWED_ROWS_MAX : ROWS_MAX;
     }
 
     /// For a statement that may be cut again.

@@ -10,6 +10,7 @@ import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.query.plan.CutSelect;
 import terrane.query.plan.OtherQueryException;
+import terrane.query.sql.analyze.SqlType;
 import terrane.query.sql.cut.relation.CountedQuantiles;
 import terrane.query.sql.cut.relation.CutScope;
 import terrane.query.sql.cut.relation.FlatRelation;
@@ -52,6 +53,9 @@ final class AggregateCut {
     /// DuckDB gives different values of other types one hash, such as a day and a month.
     private static final String WELL_HASHED =
             "U?(TINYINT|SMALLINT|INTEGER|BIGINT)|FLOAT|DOUBLE|BOOLEAN|DATE|VARCHAR";
+
+    /// A double holds the halves of integers up to this one.
+    private static final long EXACT_MAX = 1L << 51;
 
     private static final Pattern PART_NAME = Pattern.compile(CutSelect.PART_PREFIX + "(\\d+)");
 
@@ -531,6 +535,10 @@ final class AggregateCut {
         ///
         /// @param value as it is written
         private String quantile(Expr value, Expr fraction) {
+            var micros = duration(source.resolve(value));
+            if (micros.isPresent()) {
+                return durationQuantile(micros.get(), fraction);
+            }
             var type = builder.type(source.resolve(value));
             var quantiles =
                     CountedQuantiles.of(
@@ -544,20 +552,33 @@ final class AggregateCut {
             if (scope.mayHaveWindows() && canCompute(resolved)) {
                 var real =
                         quantiles.orElseThrow().counted(builder.build(resolved, ScanType.DOUBLE));
-                return quantiles
-                        .orElseThrow()
-                        .sql(
-                                CutSelect.partName(
-                                        partial(
-                                                Reduction.RANKS,
-                                                true,
-                                                real,
-                                                List.of(),
-                                                List.of(ColumnType.STRING))));
+                return quantiles.orElseThrow().sql(buckets(real));
             }
             unless(!quantiles.orElseThrow().needsBuckets(), call.function() + " needs all rows");
             keep(value);
             return quantiles.orElseThrow().sql(VALUE, rowCount());
+        }
+
+        private String buckets(RowExpr real) {
+            return CutSelect.partName(
+                    partial(Reduction.RANKS, true, real, List.of(), List.of(ColumnType.STRING)));
+        }
+
+        /// Of differences of times. DuckDB rounds their median up.
+        private String durationQuantile(RowExpr micros, Expr fraction) {
+            var quantiles =
+                    CountedQuantiles.of(
+                                    call.function(),
+                                    SqlType.BIGINT,
+                                    fraction,
+                                    builder.sqlType(fraction),
+                                    scope.binder())
+                            .filter(_ -> scope.mayHaveWindows())
+                            .filter(_ -> builder.sqlType(call).equals(SqlType.INTERVAL));
+            unless(quantiles.isPresent(), call.function() + " needs all rows");
+            var exact = new RowExpr.Narrowed(micros, -EXACT_MAX, EXACT_MAX);
+            return "make_timestamp(ceil(%s)::BIGINT) - make_timestamp(0)"
+                    .formatted(quantiles.orElseThrow().sql(buckets(Operation.TO_REAL.of(exact))));
         }
 
         /// The first argument in the row where another value is least or greatest.

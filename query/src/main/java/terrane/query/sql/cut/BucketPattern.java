@@ -25,7 +25,7 @@ final class BucketPattern {
     private final List<Expr> keys = new ArrayList<>();
     private final List<Runnable> changes = new ArrayList<>();
 
-    /// @param keys resolved; the caller checks that they are tags and a bucket
+    /// @param keys resolved; the caller checks that the scan can take them
     record Found(List<Expr> keys, Kept kept, List<Runnable> changes) {}
 
     /// A call of `count(DISTINCT …)`. A `CASE` with one value is the same as a `FILTER`.
@@ -66,7 +66,7 @@ final class BucketPattern {
         }
         var call = resolve(window);
         var order = new WindowFrames(call, relation, scope.binder());
-        check(window.function().equals("row_number") && order.isOrdered());
+        check(window.function().equals("row_number") && order.isOrdered() && order.followsTime());
         call.node().path("partitions").forEach(key -> keys.add(Expr.of(key)));
         changes.add(() -> window.become(Expr.ofInteger(1).cast("BIGINT")));
         return found(order.isDescending() ? Kept.LAST : Kept.FIRST);
@@ -120,9 +120,7 @@ final class BucketPattern {
         check(counted.size() == 1);
         keys.add(counted.getFirst());
         // A bucket is never null, and the scan would make it a key to see that.
-        boolean isTime =
-                relation.storedIn(counted.getFirst())
-                        .contains(relation.scan().table().schema().timeIndex());
+        boolean isTime = new PartitionKeys(counted, relation, scope).spans().isPresent();
         boolean needsAllRows =
                 counts.size() < calls.size()
                         || counts.stream().anyMatch(count -> count.condition().isPresent());

@@ -15,6 +15,7 @@ import terrane.query.sql.cut.relation.FlatRelation;
 import terrane.query.sql.cut.relation.LabelReads;
 import terrane.query.sql.cut.relation.ScanAbility;
 import terrane.query.sql.cut.relation.Trees;
+import terrane.query.sql.cut.text.TextChoice;
 import terrane.query.sql.cut.text.TextParts;
 import terrane.query.sql.cut.text.TextSearch;
 import terrane.query.sql.tree.Expr;
@@ -97,7 +98,8 @@ final class ConditionBuilder {
         return conditions.reduce((a, b) -> RowExprBuilder.small(operation.of(a, b))).orElseThrow();
     }
 
-    /// A column of texts, also in lower case, a label, or the name of a day or month.
+    /// A column of texts, also in lower case, a label, the name of a day or month, or a
+    /// [TextChoice].
     private interface Text {
         RowExpr test(TextRelation relationTo, List<String> others);
     }
@@ -144,7 +146,20 @@ final class ConditionBuilder {
     }
 
     private Optional<Text> text(Expr operand) {
-        return lowered(operand).or(() -> storedText(operand)).or(() -> name(operand));
+        return lowered(operand)
+                .or(() -> storedText(operand))
+                .or(() -> name(operand))
+                .or(() -> choice(operand));
+    }
+
+    private Optional<Text> choice(Expr operand) {
+        return values.choice(operand)
+                .map(choice ->
+                        (to, others) -> {
+                            unless(to == TextRelation.EQUAL, "the scan only compares such texts");
+                            return RowExprBuilder.small(
+                                    choice.number(text -> others.contains(text) ? 1 : 0));
+                        });
     }
 
     private Optional<Text> name(Expr operand) {
@@ -195,6 +210,13 @@ final class ConditionBuilder {
         if (texts.size() == 2 && texts.stream().anyMatch(Windows::isFunction)) {
             return Operation.EQUAL.of(
                     new RowExpr.Stored(texts.getFirst()), new RowExpr.Stored(texts.getLast()));
+        }
+        var choices = Stream.of(left, right).flatMap(each -> values.choice(each).stream()).toList();
+        if (choices.size() == 2) {
+            var all = TextChoice.texts(choices.getFirst(), choices.getLast());
+            return Operation.EQUAL.of(
+                    choices.getFirst().number(all::indexOf),
+                    choices.getLast().number(all::indexOf));
         }
         if (isInterval(left)) {
             return Operation.EQUAL.of(

@@ -106,8 +106,17 @@ final class CutParts {
         if (found.size() == 1 && hasWideFirstRows(found.getFirst().cut())) {
             sortAll(root, binder);
         }
+        boolean leavesWindows =
+                QueryNode.within(root.node()).stream()
+                        .flatMap(query -> Trees.results(query).stream())
+                        .anyMatch(result -> result.has(Expr.Kind.WINDOW));
         String rest = printer.apply(root).sql();
-        return new CutSelect(rest, pieces.stream().map(remaining::narrow).toList(), results, guess);
+        return new CutSelect(
+                rest,
+                pieces.stream().map(remaining::narrow).toList(),
+                results,
+                guess,
+                leavesWindows);
     }
 
     private static boolean hasWideFirstRows(Cut cut) {

@@ -105,7 +105,7 @@ final class GroupKeys {
     /// A subquery would be computed twice, maybe with two results.
     private Optional<RowExpr> computed(Expr expression) {
         return Trees.parts(expression).noneMatch(part -> part.is(Kind.SUBQUERY))
-                ? builder.attempt(() -> builder.build(expression), _ -> {})
+                ? builder.attempt(() -> builder.comparable(expression), _ -> {})
                 : Optional.empty();
     }
 

@@ -86,10 +86,14 @@ final class GroupingCut {
         filter.takeDraw(source);
         var joinKeys = source.joinKeys(scope);
         unless(
-                scope.ability() != ScanAbility.JOINED_ROWS
+                scope.ability() != ScanAbility.UNGROUPED
                         || Stream.concat(joinKeys.stream(), filter.others().stream())
                                 .noneMatch(this::joinsByTime),
                 "a join by its time makes too many groups");
+        unless(
+                scope.ability() != ScanAbility.UNGROUPED
+                        || scope.windowed(relation.scan()).isEmpty(),
+                "its windows make too many groups");
         filter.othersBeside(select.from()).forEach(keys::require);
         if (Trees.isAggregating(select, scope.functions())) {
             cutGroups();

@@ -18,6 +18,7 @@ import terrane.query.sql.cut.relation.FlatRelation;
 import terrane.query.sql.cut.relation.LabelReads;
 import terrane.query.sql.cut.relation.ScanAbility;
 import terrane.query.sql.cut.relation.Trees;
+import terrane.query.sql.cut.text.TextChoice;
 import terrane.query.sql.cut.time.CalendarCalls;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.Expr.Kind;
@@ -163,6 +164,21 @@ final class RowExprBuilder {
     /// In its own type.
     RowExpr build(Expr expression) {
         return build(expression, type(expression));
+    }
+
+    /// A number that is equal, less and null where the expression is.
+    RowExpr comparable(Expr expression) {
+        if (times.isDifference(expression)) {
+            return times.duration(expression);
+        }
+        return choice(expression)
+                .map(each -> small(each.rank()))
+                .orElseGet(() -> build(expression));
+    }
+
+    Optional<TextChoice> choice(Expr expression) {
+        return TextChoice.of(expression, condition -> build(condition, ScanType.BOOLEAN))
+                .filter(_ -> sqlType(expression).equals(SqlType.TEXT));
     }
 
     /// After a cast.

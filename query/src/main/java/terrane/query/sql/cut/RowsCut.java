@@ -11,6 +11,7 @@ import terrane.core.scan.ScanRequest;
 import terrane.core.table.Column;
 import terrane.query.plan.TableScan;
 import terrane.query.sql.cut.relation.CutScope;
+import terrane.query.sql.cut.relation.FirstAggregates;
 import terrane.query.sql.cut.relation.FlatRelation;
 import terrane.query.sql.cut.relation.JoinTree;
 import terrane.query.sql.cut.relation.Trees;
@@ -62,10 +63,12 @@ final class RowsCut {
         filter.narrowTags();
         var reasons = new ArrayList<>(noGroups.or(filter::reason).stream().toList());
         boolean mayHaveTop = noGroups.isEmpty() || isDistinctOn();
+        var ofAggregates = FirstAggregates.of(select, scope).filter(_ -> !source.isJoined());
         var top =
                 mayHaveTop
                         ? builder.attempt(() -> top(filter.others()), reasons::add)
-                        : Optional.<Shape>empty();
+                        : ofAggregates.flatMap(
+                                each -> builder.attempt(() -> top(each, filter.others()), _ -> {}));
         return new Cut(
                 relation.scan(),
                 relation.mention(),
@@ -165,6 +168,20 @@ final class RowsCut {
         }
         var groups = Stream.concat(deciding(conditions).stream(), ofTags.stream()).toList();
         return ofGroups(groups, keys, count.orElseThrow(), Ties.ANY);
+    }
+
+    private Shape top(FirstAggregates aggregates, List<Expr> conditions) {
+        unless(conditions.stream().allMatch(this::mayPartition), "DuckDB tests a condition");
+        var groups = aggregates.groups().stream().map(source::resolve).toList();
+        var keys =
+                aggregates.orders().stream()
+                        .map(order ->
+                                key(
+                                        source.resolve(order.key()),
+                                        order.isDescending(),
+                                        order.hasNullsFirst()))
+                        .toList();
+        return ofGroups(finer(groups, conditions), keys, aggregates.count(), Ties.ANY);
     }
 
     /// Whether a condition has one result for long spans of each series.
@@ -346,13 +363,17 @@ final class RowsCut {
     }
 
     private SortKey key(JsonNode order, Expr value) {
+        return key(value, Trees.isDescending(order), Trees.hasNullsFirst(order));
+    }
+
+    private SortKey key(Expr value, boolean isDescending, boolean hasNullsFirst) {
         unless(!source.relation().storedIn(value).isEmpty(), "it sorts by no column");
         var text = source.relation().stored(value).filter(column -> column.type().isText());
         return new SortKey(
                 text.<RowExpr>map(column -> new RowExpr.Stored(column.id()))
-                        .orElseGet(() -> builder.withoutTimes(() -> builder.build(value))),
-                Trees.isDescending(order),
-                Trees.hasNullsFirst(order));
+                        .orElseGet(() -> builder.withoutTimes(() -> builder.comparable(value))),
+                isDescending,
+                hasNullsFirst);
     }
 
     private boolean hasTwoMeanings(Expr name) {

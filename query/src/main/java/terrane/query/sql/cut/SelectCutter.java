@@ -232,11 +232,9 @@ public final class SelectCutter {
         if (!Trees.conjuncts(select).isEmpty()
                 || select.from().kind() == RelationNode.Kind.JOIN
                 || Trees.rowLimit(select).isPresent()
+                || Trees.results(select).stream().anyMatch(each -> each.has(Expr.Kind.WINDOW))
                 || Trees.isGrouping(select, binder.functions())) {
-            select.from()
-                    .withParts()
-                    .filter(leaf -> isTable(leaf.node()))
-                    .forEach(leaf -> inlineSingle(leaf, scope));
+            inlineChains(select, scope);
         }
         WindowTotals.apply(select, scans, scope);
         WindowRewrite.applyToGroups(select, scans, scope);
@@ -247,6 +245,20 @@ public final class SelectCutter {
         UnionGroups.apply(select, scans, scope);
         UnusedColumns.remove(select, scans, binder);
         order.passLimit();
+    }
+
+    /// The windows and groups of several steps become one piece only as nested subqueries.
+    private void inlineChains(QueryNode select, CutScope scope) {
+        for (var leaf : select.from().withParts().toList()) {
+            if (isTable(leaf.node())) {
+                inlineSingle(leaf, scope);
+            }
+            if (leaf.kind() == RelationNode.Kind.SUBQUERY
+                    && leaf.query().kind() == QueryNode.Kind.SELECT_NODE
+                    && leaf.query().commonTables().isEmpty()) {
+                inlineChains(leaf.query(), scope);
+            }
+        }
     }
 
     /// Puts a common table expression in the place of its only reader. Within a correlated

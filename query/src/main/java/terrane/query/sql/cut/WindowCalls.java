@@ -2,7 +2,9 @@ package terrane.query.sql.cut;
 
 import static terrane.query.plan.OtherQueryException.unless;
 
+import terrane.core.scan.PieceRequest.SortKey;
 import terrane.core.scan.RowExpr;
+import terrane.core.scan.RowExpr.Operation;
 import terrane.core.scan.Windows;
 import terrane.core.scan.Windows.Frame;
 import terrane.core.scan.Windows.Kind;
@@ -28,6 +30,9 @@ import java.util.stream.Stream;
 final class WindowCalls {
     private static final int FUNCTIONS_MAX = 64;
     private static final RowExpr ONE = new RowExpr.WholeValue(1);
+    private static final Frame ALL = new Frame(false, Long.MIN_VALUE, Long.MAX_VALUE);
+    private static final Frame UP_TO_ROW = new Frame(false, Long.MIN_VALUE, 0);
+    private static final Frame BEFORE_PEERS = new Frame(true, Long.MIN_VALUE, -1);
 
     /// Stands in SQL for the default of `lag` or `lead`.
     private static final String DEFAULT = "__default";
@@ -37,12 +42,29 @@ final class WindowCalls {
     private final RowExprBuilder builder;
     private final List<Windows.Function> functions;
 
+    /// Divide the scan's partitions into those of the calls.
+    private final List<RowExpr> keys;
+
     /// @param known the functions that the relation's scan has already
     WindowCalls(FlatRelation relation, CutScope scope, List<Windows.Function> known) {
         this.relation = relation;
         this.scope = scope;
         this.builder = new RowExprBuilder(relation, scope);
         this.functions = new ArrayList<>(known);
+        this.keys = List.of();
+    }
+
+    private WindowCalls(WindowCalls all, List<RowExpr> keys) {
+        this.relation = all.relation;
+        this.scope = all.scope;
+        this.builder = all.builder;
+        this.functions = all.functions;
+        this.keys = keys;
+    }
+
+    /// For calls with further keys. It adds to the same functions.
+    WindowCalls dividedBy(List<RowExpr> more) {
+        return new WindowCalls(this, more);
     }
 
     List<Windows.Function> functions() {
@@ -60,8 +82,10 @@ final class WindowCalls {
                         && resolved.operands().stream()
                                 .allMatch(each -> Trees.isFixed(each, scope.functions())),
                 resolved.function() + " needs all rows");
-        var call = new Call(resolved, new WindowFrames(resolved, relation, scope.binder()));
+        var frames = new WindowFrames(resolved, relation, scope.binder());
+        var call = new Call(resolved, frames, frames.sortKeys(builder));
         var replacement = scope.binder().parse(call.sql());
+        unless(builder.lateConstants().isEmpty(), resolved.function() + " needs all rows");
         Trees.parts(replacement)
                 .filter(part ->
                         part.is(Expr.Kind.COLUMN_REF) && part.path().equals(List.of(DEFAULT)))
@@ -70,20 +94,29 @@ final class WindowCalls {
         return Trees.copy(replacement);
     }
 
-    /// The same for an aggregate over the rows of a bucket.
+    /// The same for an aggregate over the rows of a bucket or group.
     Expr cutAggregate(Expr resolved) {
         unless(!resolved.node().has("export_state"), resolved.function() + " needs all rows");
         return cut(resolved, resolved);
     }
 
-    /// A condition that holds in one row of each bucket: the first that meets another.
+    /// A condition that holds in one row of each bucket or group: the first that meets another.
     ///
     /// @param condition resolved
     Expr isFirst(Optional<Expr> condition) {
         var counted = condition.map(each -> only(each, ONE, false)).orElse(ONE);
+        var sorting = new Windows.Sorting(keys, List.of());
         Function<Frame, String> count =
-                frame -> add(new Windows.Function(Kind.COUNT, counted, frame, ColumnType.INT64));
-        String sql = count.apply(new Frame(false, Long.MIN_VALUE, 0)) + " = 1";
+                frame ->
+                        Windows.columnName(
+                                add(
+                                        new Windows.Function(
+                                                        Kind.COUNT,
+                                                        counted,
+                                                        frame,
+                                                        ColumnType.INT64)
+                                                .with(sorting)));
+        String sql = count.apply(UP_TO_ROW) + " = 1";
         if (condition.isPresent()) {
             sql += " AND %s = 1".formatted(count.apply(new Frame(false, 0, 0)));
         }
@@ -93,28 +126,33 @@ final class WindowCalls {
     /// An operand where a condition holds, and else null.
     private RowExpr only(Expr condition, RowExpr operand, boolean isReal) {
         unless(Trees.isFixed(condition, scope.functions()), "a filter needs all rows");
-        return RowExpr.Operation.IF.of(
+        return Operation.IF.of(
                 builder.build(condition, ScanType.BOOLEAN), operand, new RowExpr.NullValue(isReal));
     }
 
-    /// @return the name of its column
-    private String add(Windows.Function function) {
+    /// @return its index
+    private int add(Windows.Function function) {
         if (!functions.contains(function)) {
             unless(functions.size() < FUNCTIONS_MAX, "it has too many windows");
             functions.add(function);
         }
-        return Windows.columnName(functions.indexOf(function));
+        return functions.indexOf(function);
     }
 
     private final class Call {
         private final Expr call;
         private final WindowFrames frames;
+        private final Windows.Sorting sorting;
         private final SqlType result;
         private final boolean skipsNulls;
 
-        Call(Expr call, WindowFrames frames) {
+        Call(Expr call, WindowFrames frames, List<SortKey> order) {
             this.call = call;
             this.frames = frames;
+            unless(
+                    order.isEmpty() || scope.ability().maySort(),
+                    "a window is ordered by something else than the time");
+            this.sorting = new Windows.Sorting(keys, order);
             this.result = builder.sqlType(call);
             this.skipsNulls = call.node().path("ignore_nulls").asBoolean(false);
             unless(result.isKnown(), "DuckDB refuses a window");
@@ -123,7 +161,7 @@ final class WindowCalls {
         String sql() {
             String name = call.function();
             if (!call.is(Expr.Kind.WINDOW)) {
-                return ofBucket(name + ":" + call.arguments().size());
+                return ofGroup(name + ":" + call.arguments().size());
             }
             if (call.isForm("WINDOW_AGGREGATE")) {
                 unless(!skipsNulls, name + " needs all rows");
@@ -131,14 +169,81 @@ final class WindowCalls {
             }
             unless(frames.isOrdered() && !call.node().has("filter_expr"), name + " needs all rows");
             return switch (name) {
-                case "row_number" -> rowCount(new Frame(false, Long.MIN_VALUE, 0));
-                case "rank" -> rowCount(new Frame(true, Long.MIN_VALUE, -1)) + " + 1";
+                case "row_number" -> rowCount(UP_TO_ROW);
+                case "rank" -> rowCount(BEFORE_PEERS) + " + 1";
                 case "first_value" -> picked(true, frames.written());
                 case "last_value" -> picked(false, frames.written());
                 case "lag" -> shifted(-1);
                 case "lead" -> shifted(1);
+                default -> typed(fromCounts(name));
+            };
+        }
+
+        /// Some of these need whole partitions, so a cut that does not sort leaves them to DuckDB.
+        private String fromCounts(String name) {
+            unless(scope.ability().maySort() && !skipsNulls, name + " needs all rows");
+            return switch (name) {
+                case "dense_rank", "rank_dense" -> {
+                    var before = Operation.ADD.of(counted(BEFORE_PEERS), ONE);
+                    var firsts = inRow(before, ONE, false);
+                    yield column(Kind.COUNT, firsts, UP_TO_ROW, ColumnType.INT64);
+                }
+                case "percent_rank" ->
+                        "%s::DOUBLE / greatest(%s - 1, 1)"
+                                .formatted(rowCount(BEFORE_PEERS), rowCount(ALL));
+                case "cume_dist" ->
+                        "%s::DOUBLE / %s"
+                                .formatted(
+                                        rowCount(new Frame(true, Long.MIN_VALUE, 0)),
+                                        rowCount(ALL));
+                case "ntile" -> tile(positive(call.argument(0)));
+                case "nth_value" -> nth(positive(call.argument(1)));
                 default -> throw new OtherQueryException(name + " needs all rows");
             };
+        }
+
+        private long positive(Expr constant) {
+            long count = WindowFrames.count(constant);
+            unless(count > 0, call.function() + " needs all rows");
+            return count;
+        }
+
+        /// The first tiles have one more row than the others.
+        private String tile(long tiles) {
+            String row = "(%s - 1)".formatted(rowCount(UP_TO_ROW));
+            String size = "(%s // %d)".formatted(rowCount(ALL), tiles);
+            String longer = "(%s %% %d)".formatted(rowCount(ALL), tiles);
+            return """
+            1 + CASE WHEN %1$s < %3$s * (%2$s + 1) THEN %1$s // (%2$s + 1)
+              ELSE (%1$s - %3$s) // %2$s END
+            """
+                    .formatted(row, size, longer);
+        }
+
+        private String nth(long number) {
+            var frame = frames.written();
+            unless(frame.first() == Long.MIN_VALUE, "nth_value needs all rows");
+            var value = call.argument(0);
+            var only =
+                    inRow(
+                            new RowExpr.WholeValue(number),
+                            builder.build(value),
+                            builder.type(value).isReal());
+            return column(Kind.FIRST_PRESENT, only, frame, held(value));
+        }
+
+        /// An operand in the row with a number, and else null.
+        private RowExpr inRow(RowExpr number, RowExpr operand, boolean isReal) {
+            return Operation.IF.of(
+                    Operation.EQUAL.of(counted(UP_TO_ROW), number),
+                    operand,
+                    new RowExpr.NullValue(isReal));
+        }
+
+        /// As [#rowCount], for the operand of another function.
+        private RowExpr counted(Frame frame) {
+            return new RowExpr.Stored(
+                    Windows.columnId(index(Kind.COUNT, ONE, frame, ColumnType.INT64)));
         }
 
         private Optional<Expr> filter() {
@@ -147,35 +252,60 @@ final class WindowCalls {
                     .map(Expr::of);
         }
 
-        private String ofBucket(String signature) {
+        private String ofGroup(String signature) {
             return switch (signature) {
-                case "first:1" -> atEnd(isAscending() ? Kind.FIRST : Kind.LAST);
-                case "last:1" -> atEnd(isAscending() ? Kind.LAST : Kind.FIRST);
-                case "arg_min_null:2" -> atEndBySecond(Kind.FIRST);
-                case "arg_max_null:2" -> atEndBySecond(Kind.LAST);
-                case "arg_min:2", "argmin:2", "min_by:2" -> atEndBySecond(Kind.FIRST_PRESENT);
-                case "arg_max:2", "argmax:2", "max_by:2" -> atEndBySecond(Kind.LAST_PRESENT);
+                case "first:1" -> inOrder(Kind.FIRST);
+                case "last:1" -> inOrder(Kind.LAST);
+                case "arg_min_null:2" -> atExtreme(Kind.FIRST, false);
+                case "arg_max_null:2" -> atExtreme(Kind.LAST, true);
+                case "arg_min:2", "argmin:2", "min_by:2" -> atExtreme(Kind.FIRST_PRESENT, false);
+                case "arg_max:2", "argmax:2", "max_by:2" -> atExtreme(Kind.LAST_PRESENT, true);
+                case "min:1", "max:1" ->
+                        result.equals(SqlType.TEXT) ? extremeText() : typed(aggregate(signature));
                 default -> typed(aggregate(signature));
             };
         }
 
-        private boolean isAscending() {
-            var orders = call.node().path("order_bys").path("orders");
-            unless(
-                    !orders.isEmpty()
-                            && orders.valueStream()
-                                    .allMatch(order ->
-                                            WindowFrames.isTime(
-                                                    Expr.of(order.path("expression")), relation)),
-                    call.function() + " needs all rows");
-            return !Trees.isDescending(orders.path(0));
+        /// @param kind for the call's own order
+        private String inOrder(Kind kind) {
+            var orders = call.node().path("order_bys").path("orders").valueStream().toList();
+            boolean isByTime =
+                    orders.stream()
+                            .map(order -> Expr.of(order.path("expression")))
+                            .allMatch(key -> WindowFrames.isTime(key, relation));
+            unless(!orders.isEmpty() && isByTime, call.function() + " needs all rows");
+            return atEnd(Trees.isDescending(orders.getFirst()) ? kind.mirrored() : kind);
         }
 
-        private String atEndBySecond(Kind kind) {
-            unless(
-                    !call.isOrdered() && WindowFrames.isTime(call.argument(1), relation),
-                    call.function() + " needs all rows");
-            return atEnd(kind);
+        /// The first argument in the row in which the second is least or greatest.
+        ///
+        /// @param kind if the second is the time
+        private String atExtreme(Kind kind, boolean isGreatest) {
+            var value = call.argument(0);
+            var by = call.argument(1);
+            unless(!call.isOrdered(), call.function() + " needs all rows");
+            if (WindowFrames.isTime(by, relation)) {
+                return atEnd(kind);
+            }
+            unless(kind.skipsNulls() && filter().isEmpty(), call.function() + " needs all rows");
+            var key = builder.comparable(by);
+            var own =
+                    Operation.IF.of(
+                            Operation.IS_NULL.of(key),
+                            new RowExpr.NullValue(builder.type(value).isReal()),
+                            builder.build(value));
+            var sorted = sortedBy(List.of(new SortKey(key, isGreatest, false)));
+            return typed(sorted.column(Kind.FIRST_PRESENT, own, ALL, held(value)));
+        }
+
+        private String extremeText() {
+            var key = PartitionKeys.value(call.argument(0), relation, builder);
+            return sortedBy(List.of(new SortKey(key, call.function().equals("max"), false)))
+                    .atEnd(Kind.FIRST);
+        }
+
+        private Call sortedBy(List<SortKey> order) {
+            return new Call(call, frames, order);
         }
 
         private String atEnd(Kind kind) {
@@ -189,7 +319,13 @@ final class WindowCalls {
 
         /// @return the name of its column
         private String column(Kind kind, RowExpr operand, Frame frame, ColumnType type) {
-            return add(new Windows.Function(kind, operand, frames.ascending(frame), type));
+            return Windows.columnName(index(kind, operand, frame, type));
+        }
+
+        private int index(Kind kind, RowExpr operand, Frame frame, ColumnType type) {
+            return add(
+                    new Windows.Function(kind, operand, frames.ascending(frame), type)
+                            .with(sorting));
         }
 
         private String rowCount(Frame frame) {
@@ -215,8 +351,7 @@ final class WindowCalls {
 
         private String picked(boolean isFirst, Frame frame) {
             var earliest = skipsNulls ? Kind.FIRST_PRESENT : Kind.FIRST;
-            var latest = skipsNulls ? Kind.LAST_PRESENT : Kind.LAST;
-            return picked(isFirst == frames.isDescending() ? latest : earliest, frame);
+            return picked(isFirst == frames.isDescending() ? earliest.mirrored() : earliest, frame);
         }
 
         private String picked(Kind kind, Frame frame) {
@@ -225,6 +360,11 @@ final class WindowCalls {
             if (field.isPresent()) {
                 return column(
                         kind, new RowExpr.Stored(field.get().id()), frame, field.get().type());
+            }
+            var choice = builder.choice(value);
+            if (choice.isPresent()) {
+                var rank = builder.comparable(value);
+                return choice.get().restored(column(kind, rank, frame, ColumnType.INT64));
             }
             return typed(column(kind, builder.build(value), frame, held(value)));
         }
@@ -257,10 +397,24 @@ final class WindowCalls {
                 case "avg:1", "mean:1" -> "%s::DOUBLE / %s".formatted(sum(), count());
                 case "min:1" -> reduced(Kind.MIN, held(call.argument(0)));
                 case "max:1" -> reduced(Kind.MAX, held(call.argument(0)));
+                case "bool_and:1" -> ofConditions(Kind.MIN, ColumnType.BOOLEAN);
+                case "bool_or:1" -> ofConditions(Kind.MAX, ColumnType.BOOLEAN);
+                case "count_if:1", "countif:1" -> ofConditions(Kind.SUM, ColumnType.INT64);
                 case "var_samp:1", "variance:1" -> variance(1);
                 case "var_pop:1" -> variance(0);
                 case "stddev:1", "stddev_samp:1" -> "sqrt(%s)".formatted(variance(1));
                 case "stddev_pop:1" -> "sqrt(%s)".formatted(variance(0));
+                case "covar_pop:2" -> "%s / %s".formatted(products(0, 1), pairCount());
+                case "covar_samp:2" ->
+                        "%s / nullif(%s - 1, 0)".formatted(products(0, 1), pairCount());
+                case "regr_slope:2" -> "%s / %s".formatted(products(0, 1), products(1, 1));
+                case "regr_intercept:2" ->
+                        "%s - %s / nullif(%s, 0) * %s"
+                                .formatted(mean(0), products(0, 1), products(1, 1), mean(1));
+                case "regr_r2:2" ->
+                        "CASE WHEN %s = 0 THEN NULL WHEN %s = 0 THEN 1 ELSE pow(%s, 2) END"
+                                .formatted(products(1, 1), products(0, 0), correlation());
+                case "corr:2" -> correlation();
                 case "median:1" -> quantile(call.argument(0), Expr.ofNumber("0.5"));
                 case "quantile_cont:2", "quantile_disc:2", "quantile:2", "approx_quantile:2" ->
                         quantile(call.argument(0), call.argument(1));
@@ -268,6 +422,48 @@ final class WindowCalls {
                         quantile(withinGroup(), call.argument(0));
                 default -> throw new OtherQueryException(call.function() + " needs all rows");
             };
+        }
+
+        private String correlation() {
+            return "%s / (sqrt(%s) * sqrt(%s))"
+                    .formatted(products(0, 1), products(0, 0), products(1, 1));
+        }
+
+        /// One of two arguments as a double, in the rows that have both.
+        private RowExpr paired(int place) {
+            unless(
+                    scope.ability().maySort()
+                            && call.arguments().stream()
+                                    .map(builder::type)
+                                    .allMatch(ScanType::isNumber),
+                    call.function() + " needs all rows");
+            return Operation.IF.of(
+                    Operation.IS_NULL.of(builder.build(call.argument(1 - place))),
+                    new RowExpr.NullValue(true),
+                    builder.build(call.argument(place), ScanType.DOUBLE));
+        }
+
+        private String pairCount() {
+            return reduced(Kind.COUNT, paired(0), true, ColumnType.INT64);
+        }
+
+        private String mean(int place) {
+            return "(%s / %s)"
+                    .formatted(
+                            reduced(Kind.SUM, paired(place), true, ColumnType.FLOAT64),
+                            pairCount());
+        }
+
+        /// The sum of the products of two arguments' deviations from their means.
+        private String products(int one, int other) {
+            if (one == other) {
+                return reduced(Kind.SPREAD, paired(one), true, ColumnType.FLOAT64);
+            }
+            var first = filter().map(each -> only(each, paired(one), true)).orElse(paired(one));
+            var second = builder.build(call.argument(other), ScanType.DOUBLE);
+            var frame = frames.ascending(frames.written());
+            return Windows.columnName(
+                    add(Windows.Function.ofPairs(first, second, frame).with(sorting)));
         }
 
         private Expr withinGroup() {
@@ -293,16 +489,30 @@ final class WindowCalls {
             var real = quantiles.counted(builder.build(value, ScanType.DOUBLE));
             var counted = filter().map(each -> only(each, real, true)).orElse(real);
             var frame = frames.ascending(frames.written());
-            return quantiles.sql(each -> add(Windows.Function.of(each, counted, frame)));
+            return quantiles.sql(each ->
+                    Windows.columnName(
+                            add(Windows.Function.of(each, counted, frame).with(sorting))));
         }
 
         private String count() {
+            var value = call.argument(0);
+            var text = relation.stored(value).filter(column -> column.type().isText());
+            if (text.isPresent()) {
+                var test =
+                        new RowExpr.TextTest(
+                                text.get().id(), RowExpr.TextRelation.EQUAL, List.of());
+                return reduced(Kind.COUNT, test, false, ColumnType.INT64);
+            }
             return reduced(Kind.COUNT, ColumnType.INT64);
         }
 
         private String sum() {
             checkNumber();
             return reduced(Kind.SUM, held(call.argument(0)));
+        }
+
+        private String ofConditions(Kind kind, ColumnType type) {
+            return reduced(kind, builder.build(call.argument(0), ScanType.BOOLEAN), false, type);
         }
 
         private void checkNumber() {

@@ -2,6 +2,7 @@ package terrane.query.sql.cut;
 
 import static terrane.query.plan.OtherQueryException.unless;
 
+import terrane.core.scan.PieceRequest.SortKey;
 import terrane.core.scan.Windows.Frame;
 import terrane.core.table.Column;
 import terrane.query.plan.OtherQueryException;
@@ -10,18 +11,42 @@ import terrane.query.sql.cut.relation.FlatRelation;
 import terrane.query.sql.cut.relation.Trees;
 import terrane.query.sql.tree.Expr;
 
+import tools.jackson.databind.JsonNode;
+
+import java.util.List;
 import java.util.Optional;
 
 /// Reads the order and the frame of a resolved call of a window function, as the scan needs them.
 record WindowFrames(Expr call, FlatRelation relation, Binder binder) {
     private static final long NANOS_PER_SECOND = 1_000_000_000;
 
-    /// @throws OtherQueryException unless it is ordered by nothing but the time
-    WindowFrames {
+    /// Whether it is ordered by nothing but the time, and needs no numbers of equal times.
+    boolean followsTime() {
         var orders = call.windowOrders();
-        unless(
-                orders.size() <= 1 && orders.stream().allMatch(key -> isTime(key, relation)),
-                "a window is ordered by something else than the time");
+        return orders.size() <= 1
+                && orders.stream().allMatch(key -> isTime(key, relation))
+                && !(form("start") + form("end")).contains("GROUPS");
+    }
+
+    /// Empty if it [#followsTime].
+    List<SortKey> sortKeys(RowExprBuilder builder) {
+        return call.node()
+                .path("orders")
+                .valueStream()
+                .filter(_ -> !followsTime())
+                .map(order -> sortKey(order, builder))
+                .toList();
+    }
+
+    private SortKey sortKey(JsonNode order, RowExprBuilder builder) {
+        return new SortKey(
+                PartitionKeys.value(Expr.of(order.path("expression")), relation, builder),
+                Trees.isDescending(order),
+                Trees.hasNullsFirst(order));
+    }
+
+    private String form(String side) {
+        return call.node().path(side).asString("");
     }
 
     /// The rules order a frame by RANGE over nanoseconds by their number.
@@ -40,8 +65,9 @@ record WindowFrames(Expr call, FlatRelation relation, Binder binder) {
         return !call.windowOrders().isEmpty();
     }
 
+    /// Whether it follows the time backwards.
     boolean isDescending() {
-        return Trees.isDescending(call.node().path("orders").path(0));
+        return followsTime() && Trees.isDescending(call.node().path("orders").path(0));
     }
 
     /// @param frame in the order of the call
@@ -51,12 +77,11 @@ record WindowFrames(Expr call, FlatRelation relation, Binder binder) {
 
     /// The frame that the call names, in its own order.
     Frame written() {
-        String start = call.node().path("start").asString("");
-        String end = call.node().path("end").asString("");
-        unless(!(start + end).contains("GROUPS"), "a frame counts groups");
+        String start = form("start");
+        String end = form("end");
         boolean isByRows = start.endsWith("_ROWS") || end.endsWith("_ROWS");
         if (!isOrdered()) {
-            unless(!isByRows, "a frame counts rows without an order");
+            unless(!isByRows && followsTime(), "a frame counts rows without an order");
             return new Frame(false, Long.MIN_VALUE, Long.MAX_VALUE);
         }
         return new Frame(!isByRows, bound("start", start), bound("end", end));
@@ -71,9 +96,10 @@ record WindowFrames(Expr call, FlatRelation relation, Binder binder) {
         }
         var offset = Expr.of(call.node().path(side + "_expr"));
         long sign = form.contains("PRECEDING") ? -1 : 1;
-        if (form.endsWith("_ROWS")) {
+        if (!form.endsWith("_RANGE")) {
             return sign * count(offset);
         }
+        unless(followsTime(), "a frame is a range of something else than the time");
         long nanos = sign * nanos(offset);
         long unit =
                 NANOS_PER_SECOND

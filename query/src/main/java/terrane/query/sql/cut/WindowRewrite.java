@@ -2,6 +2,7 @@ package terrane.query.sql.cut;
 
 import static terrane.query.plan.OtherQueryException.unless;
 
+import terrane.core.scan.RowExpr;
 import terrane.core.scan.ScanRequest;
 import terrane.core.scan.WindowBuckets;
 import terrane.core.scan.Windows;
@@ -61,7 +62,7 @@ final class WindowRewrite {
         RowNumbers.noteBound(select);
         subqueries(select).forEach(query -> apply(query, scans, scope));
         if (calls(select).isEmpty()
-                || RowNumbers.mayBeBound(select)
+                || (RowNumbers.mayBeBound(select) && scope.ability() != ScanAbility.SORTED_GROUPS)
                 || Trees.isAggregating(select, scope.functions())
                 || select.node().has("sample")) {
             return;
@@ -83,16 +84,20 @@ final class WindowRewrite {
         }
         RowNumbers.noteBound(select);
         subqueries(select).forEach(query -> applyToGroups(query, scans, scope));
+        boolean sorts = scope.ability() == ScanAbility.SORTED_GROUPS;
+        if (sorts && Trees.isGrouping(select, scope.functions())) {
+            subqueries(select).forEach(query -> apply(query, scans, scope));
+        }
         try {
             FlatRelation.of(select.from(), scans, scope.binder())
-                    .filter(relation ->
-                            scope.windowed(relation.scan()).isEmpty()
-                                    && !select.node().has("sample"))
+                    .filter(_ -> !select.node().has("sample"))
                     .map(relation -> new WindowRewrite(select, relation, scans, scope))
+                    .filter(each ->
+                            each.below.stream().allMatch(scan -> sorts && !scan.replacesGroups()))
                     .ifPresent(
                             scope.ability() == ScanAbility.LAST_ROWS
                                     ? WindowRewrite::rewriteLastRows
-                                    : WindowRewrite::rewriteBuckets);
+                                    : WindowRewrite::rewriteGroups);
         } catch (OtherQueryException e) {
             // It is cut as any other.
         }
@@ -113,14 +118,43 @@ final class WindowRewrite {
                         RowNumbers.bound(window, select, relation).equals(Optional.of(1L)));
     }
 
-    private void rewriteBuckets() {
-        var calls = new WindowCalls(relation, scope, List.of());
+    private BucketPattern.Found findGroups(WindowCalls calls) {
         var pattern = new BucketPattern(select, relation, scope, calls);
-        var found = firstNumber().map(pattern::numbered).orElseGet(pattern::grouped);
-        var partitions = WindowPartitions.of(found.keys(), found.kept(), relation, scope);
+        return firstNumber().map(pattern::numbered).orElseGet(pattern::grouped);
+    }
+
+    /// The scan keeps one row of each bucket, if these are the groups.
+    private void rewriteGroups() {
+        var calls = new WindowCalls(relation, scope, List.of());
+        var found = findGroups(calls);
+        var keys = new PartitionKeys(found.keys(), relation, scope);
+        var partitions = partitions(List.of(keys), found.kept());
+        var further = furtherKeys(keys, partitions);
+        if (below.isPresent() || !further.isEmpty() || partitions.with(calls.functions()).sorts()) {
+            rewriteSortedGroups(partitions(List.of(keys), WindowBuckets.Kept.ALL), further);
+            return;
+        }
         unless(partitions.buckets().isPresent(), "it has no buckets of time");
         changes.addAll(found.changes());
-        finish(partitions.with(calls.functions()), 0);
+        finish(partitions.with(calls.functions()), true);
+    }
+
+    /// Each row gets the aggregates of its group, and a condition keeps the first.
+    private void rewriteSortedGroups(WindowPartitions partitions, List<RowExpr> further) {
+        unless(
+                scope.ability() == ScanAbility.SORTED_GROUPS
+                        && firstNumber().isEmpty()
+                        && (!further.isEmpty() || partitions.buckets().isPresent()),
+                "its groups are large");
+        var calls = new WindowCalls(relation, scope, knownFunctions()).dividedBy(further);
+        var found = findGroups(calls);
+        var isFirst =
+                Optional.of(found.kept())
+                        .filter(kept -> kept != WindowBuckets.Kept.ALL)
+                        .map(_ -> calls.isFirst(Optional.empty()));
+        changes.addAll(found.changes());
+        finish(partitions.with(calls.functions()), true);
+        isFirst.ifPresent(condition -> Trees.addCondition(select, condition));
     }
 
     /// The scan numbers the rows of each partition from the last, and keeps the number 1.
@@ -132,7 +166,7 @@ final class WindowRewrite {
                 "a partition is not by tags");
         changes.addAll(found.changes());
         var tagIds = found.keys().stream().map(Column::id).sorted().toList();
-        finish(new Windows(tagIds, List.of(), found.functions(), false), 0);
+        finish(new Windows(tagIds, List.of(), found.functions(), false), true);
         Trees.addCondition(
                 select, Trees.copy(scope.binder().parse(Windows.columnName(0) + " = 1")));
     }
@@ -147,34 +181,32 @@ final class WindowRewrite {
     private void rewrite() {
         var written = calls(select);
         var resolved = written.stream().map(call -> relation.resolve(call, select)).toList();
-        var partitions =
-                Stream.concat(
-                                resolved.stream().map(this::partitions),
-                                below.stream().map(scan -> WindowPartitions.of(scan.windows())))
-                        .distinct()
-                        .toList();
-        unless(partitions.size() == 1, "windows have different partitions");
-        var known = below.map(scan -> scan.windows().functions()).orElse(List.of());
-        var calls = new WindowCalls(relation, scope, known);
+        var keys = resolved.stream().map(this::keys).toList();
+        var partitions = partitions(keys, WindowBuckets.Kept.ALL);
+        var calls = new WindowCalls(relation, scope, knownFunctions());
         for (int i = 0; i < written.size(); i++) {
             var call = written.get(i);
             // In ORDER BY and QUALIFY, an alias could hide a column from a default.
             unless(
                     call.arguments().size() < 3 || !Trees.hasAlias(call.argument(2), select),
                     "a default names an alias");
-            var replacement = calls.cut(call, resolved.get(i));
+            var replacement =
+                    calls.dividedBy(furtherKeys(keys.get(i), partitions))
+                            .cut(call, resolved.get(i));
             changes.add(() -> call.become(replacement));
         }
-        finish(partitions.getFirst().with(calls.functions()), known.size());
+        finish(partitions.with(calls.functions()), false);
     }
 
-    /// @param known how many of the functions the scan had before
-    private void finish(Windows windows, int known) {
+    private void finish(Windows windows, boolean replacesGroups) {
+        // One thread would sort all rows.
+        unless(!windows.sorts() || !windows.tagIds().isEmpty(), "a partition is not by tags");
         var scan =
                 new WindowedScan(
                         windows,
                         takeConditions(windows),
-                        below.map(WindowedScan::base).orElse(relation.scan().relation()));
+                        below.map(WindowedScan::base).orElse(relation.scan().relation()),
+                        replacesGroups || below.filter(WindowedScan::replacesGroups).isPresent());
         // A mistake could vanish with a window.
         unless(scope.typeAlone(select).isPresent(), "DuckDB refuses it");
         keepColumns();
@@ -182,36 +214,79 @@ final class WindowRewrite {
         // Now that the scan has the conditions of WHERE, those of QUALIFY can take their place.
         Trees.qualifiers(select).forEach(condition -> Trees.addCondition(select, condition));
         select.node().remove("qualify");
-        replaceScan(scan, known);
+        replaceScan(scan, knownFunctions().size());
     }
 
-    private WindowPartitions partitions(Expr call) {
+    private List<Windows.Function> knownFunctions() {
+        return below.map(scan -> scan.windows().functions()).orElse(List.of());
+    }
+
+    private PartitionKeys keys(Expr call) {
         var keys = call.node().path("partitions").valueStream().map(Expr::of).toList();
-        return WindowPartitions.of(keys, WindowBuckets.Kept.ALL, relation, scope);
+        return new PartitionKeys(keys, relation, scope);
+    }
+
+    /// Those that the scan has already, or else the finest that fit all keys.
+    private WindowPartitions partitions(List<PartitionKeys> keys, WindowBuckets.Kept kept) {
+        unless(
+                below.stream().noneMatch(scan -> scan.windows().dropsRows()),
+                "windows have different partitions");
+        return below.map(scan -> WindowPartitions.of(scan.windows()))
+                .orElseGet(() -> WindowPartitions.sharedBy(keys, kept, scope));
+    }
+
+    /// Conditions between two windows are among these: the rows that fail one then lie apart from
+    /// those that pass, and may be dropped afterwards.
+    private List<RowExpr> furtherKeys(PartitionKeys keys, WindowPartitions partitions) {
+        var further = new ArrayList<RowExpr>();
+        var builder = new RowExprBuilder(relation, scope);
+        conditions()
+                .map(FlatRelation.Condition::resolved)
+                .filter(this::divides)
+                .forEach(condition -> further.add(builder.build(condition, ScanType.BOOLEAN)));
+        further.addAll(keys.within(partitions));
+        unless(builder.lateConstants().isEmpty(), "DuckDB tests a condition below a window");
+        unless(further.isEmpty() || scope.ability().maySort(), "a partition is not by tags");
+        return further;
+    }
+
+    private boolean divides(Expr condition) {
+        return scope.ability() == ScanAbility.SORTED_GROUPS
+                && below.filter(scan -> !keepsPartitions(condition, scan.windows()))
+                        .filter(scan -> !isOnLabels(condition, scan.windows()))
+                        .isPresent()
+                && Trees.isFixed(condition, scope.functions());
+    }
+
+    private boolean keepsPartitions(Expr condition, Windows windows) {
+        return windows.keepsPartitions(relation.storedIn(condition).stream().map(Column::id));
+    }
+
+    private Stream<FlatRelation.Condition> conditions() {
+        var own =
+                Trees.conjuncts(select).stream()
+                        .map(each ->
+                                new FlatRelation.Condition(each, relation.resolve(each, select)));
+        return Stream.concat(relation.conditions().stream(), own);
     }
 
     /// Takes the conditions out of the tree that must be tested before the windows.
     private List<Expr> takeConditions(Windows windows) {
         var taken = new ArrayList<>(below.map(WindowedScan::conditions).orElse(List.of()));
-        var own =
-                Trees.conjuncts(select).stream()
-                        .map(each ->
-                                new FlatRelation.Condition(each, relation.resolve(each, select)));
-        for (var condition : Stream.concat(relation.conditions().stream(), own).toList()) {
+        for (var condition : conditions().toList()) {
             var resolved = condition.resolved();
             scope.checkPure(resolved);
             if (resolved.equals(scope.binder().parse("true"))) {
                 continue;
             }
-            boolean keepsPartitions =
-                    windows.keepsPartitions(relation.storedIn(resolved).stream().map(Column::id));
+            boolean keepsPartitions = keepsPartitions(resolved, windows);
             if ((keepsPartitions || below.isEmpty())
                     && ScanFilter.canTake(resolved, relation, scope)) {
                 taken.add(resolved);
                 changes.add(() -> condition.written().become(scope.binder().parse("true")));
             } else {
                 unless(
-                        keepsPartitions || isOnLabels(resolved, windows),
+                        keepsPartitions || isOnLabels(resolved, windows) || divides(resolved),
                         "DuckDB tests a condition below a window");
             }
         }

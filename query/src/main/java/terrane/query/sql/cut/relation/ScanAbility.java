@@ -12,7 +12,7 @@ public enum ScanAbility {
     /// buckets of time, percentiles of windows, sketches, functions of `math.h`, and samples.
     TEXTS,
 
-    /// Values of joined relations. A statement is first cut with these.
+    /// Values of joined relations, and windows that sort. A statement is first cut with these.
     LOOKUPS,
 
     /// What stands above the last rows of many partitions. Tried once a piece has had too many.
@@ -21,12 +21,16 @@ public enum ScanAbility {
     /// The same for many groups by tags and buckets of time.
     BUCKETS,
 
+    /// The same for any other groups and first rows by tags, and for windows over filtered windows.
+    SORTED_GROUPS,
+
     /// Aggregates over whole partitions as a join with groups. Tried if the scans cannot hold the
     /// partitions.
     TOTALS,
 
-    /// No groups of a table that is joined by its time. Tried once these were too many.
-    JOINED_ROWS;
+    /// No groups of a table that is joined by its time, or has windows. Tried once these were too
+    /// many.
+    UNGROUPED;
 
     /// Whether a scan may look up the values of a joined relation. A cut for last rows or buckets
     /// would be lost if that fails.
@@ -40,7 +44,12 @@ public enum ScanAbility {
     }
 
     public boolean isSecondCut() {
-        return this == LAST_ROWS || this == BUCKETS;
+        return this == LAST_ROWS || this == BUCKETS || this == SORTED_GROUPS;
+    }
+
+    /// Whether windows may need whole partitions for other keys than tags, buckets and the time.
+    public boolean maySort() {
+        return this == LOOKUPS || this == SORTED_GROUPS || this == UNGROUPED;
     }
 
     public boolean has(ScanAbility other) {

@@ -11,4 +11,6 @@ import java.util.List;
 /// @param windows without filters
 /// @param conditions resolved. The scan computes them, and they are no longer in the tree
 /// @param base the relation of the scan without all this
-public record WindowedScan(Windows windows, List<Expr> conditions, String base) {}
+/// @param replacesGroups whether some of the functions were aggregates of groups
+public record WindowedScan(
+        Windows windows, List<Expr> conditions, String base, boolean replacesGroups) {}
