@@ -98,7 +98,7 @@ public final class FlushCut {
             while (last < parts.size() && parent.contains(parts.get(last).window)) {
                 rows += parts.get(last++).rows;
             }
-            if (rows < emptiest.rows) {
+            if (rows < emptiest.rows && !isAloneOnItsSide(parts, i)) {
                 emptiest = new Part(parent, parts.get(first).first, rows);
                 begin = first;
                 end = last;
@@ -106,5 +106,12 @@ public final class FlushCut {
         }
         parts.subList(begin, end).clear();
         parts.add(begin, emptiest);
+    }
+
+    /// No window reaches across the beginning of 1970, so such a part would never meet another.
+    private static boolean isAloneOnItsSide(List<Part> parts, int place) {
+        return parts.get(place).first < 0
+                ? place == 0 && parts.get(1).first >= 0
+                : place == parts.size() - 1 && parts.get(place - 1).first < 0;
     }
 }

@@ -3,11 +3,13 @@ package terrane.engine.compaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 import terrane.core.table.ColumnType;
 
 import java.util.Arrays;
 import java.util.SplittableRandom;
+import java.util.stream.LongStream;
 
 class FlushCutTest {
     private static final long WINDOW = 7_200;
@@ -47,6 +49,30 @@ class FlushCutTest {
             long[] starts = starts(times);
             assertThat(starts).hasSizeBetween(2, FlushCut.FILES_MAX).isSorted();
             assertThat(starts[0]).isLessThanOrEqualTo(Arrays.stream(times).min().orElseThrow());
+        }
+    }
+
+    @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void strayRowsOnTheOtherSideOf1970LetItEnd() {
+        for (int seed = 0; seed < 200; seed++) {
+            var random = new SplittableRandom(seed);
+            long sign = random.nextBoolean() ? 1 : -1;
+            var usual = random.longs(500, 1, 40 * WINDOW);
+            var busy = LongStream.generate(() -> 41 * WINDOW).limit(500);
+            var stray =
+                    random.longs(1 + seed % 3, Long.MIN_VALUE / 2, 0)
+                            .map(time -> time >> random.nextInt(64));
+            long[] times =
+                    LongStream.concat(LongStream.concat(usual, busy), stray)
+                            .map(time -> sign * time)
+                            .toArray();
+
+            long[] starts = starts(times);
+
+            assertThat(starts).as("seed %d", seed).hasSizeBetween(3, FlushCut.FILES_MAX).isSorted();
+            assertThat(starts[0]).isNegative();
+            assertThat(starts[starts.length - 1]).isNotNegative();
         }
     }
 
