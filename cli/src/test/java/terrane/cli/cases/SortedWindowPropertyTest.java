@@ -30,7 +30,7 @@ class SortedWindowPropertyTest {
             SELECT nullif('d' || d, 'd5'), nullif('s' || (d + r %% 2) %% 3, 's0'), r %% 2,
               TIMESTAMP '1969-12-31 20:00:00' + to_seconds((r - (r %% 10 = 1)::INT) * 700 + d %% 7),
               nullif((d * 31 + r * r + x) %% 100, 7) / 4.0,
-              ['nan', '-0.0', '0.0', '-inf', 'inf', '-1.5', '2', NULL][(r * 5 + d) %% 8 + 1]::DOUBLE,
+              ['nan', '-0.0', '0.0', '-inf', 'inf', '-1.5', '2', NULL][(r + d) %% 8 + 1]::DOUBLE,
               nullif((d + r * r // 3 + x) %% 5, 0) - 2,
               ['', 'b', 'B', 'é', '𝄞', 'ﬁ', NULL][(r * r + d) %% 7 + 1]
             FROM range(%d) a(d), range(%d) b(r), (SELECT %d AS x) WHERE %s
@@ -145,10 +145,10 @@ class SortedWindowPropertyTest {
               FROM (SELECT *, rank() OVER (PARTITION BY dev ORDER BY v) r FROM $) WHERE r % 3 = 0)
             SELECT sum(r) FROM (SELECT rank() OVER (PARTITION BY dev ORDER BY s) r FROM \
               (SELECT dev, sum(v) s FROM $ GROUP BY dev, ts, n))
-            SELECT sum(r) FROM (SELECT rank() OVER (PARTITION BY dev ORDER BY msg COLLATE nocase) r \
-              FROM $)
-            SELECT sum(r) FROM (SELECT count(*) OVER (PARTITION BY dev ORDER BY v RANGE 2 PRECEDING) \
+            SELECT sum(r) FROM (SELECT rank() OVER (PARTITION BY dev ORDER BY msg COLLATE nocase) \
               r FROM $)
+            SELECT sum(r) FROM (SELECT count(*) OVER (PARTITION BY dev ORDER BY v \
+              RANGE 2 PRECEDING) r FROM $)
             """
                     .lines()
                     .toList();
@@ -173,7 +173,7 @@ class SortedWindowPropertyTest {
             dev, site, (list(msg ORDER BY z, ts, part))[2], first(n ORDER BY z, ts, part) FROM $ \
               GROUP BY ALL HAVING (list(n ORDER BY z, ts, part))[4] > 0
             ts::DATE, last(ts ORDER BY n NULLS FIRST, ts) FROM $ GROUP BY 1
-            dev || max(v, 2)::STRING FROM $ GROUP BY ALL
+            upper(dev), max(v, 2) FROM $ GROUP BY ALL
             min(v + n, 4) FROM $
             """
                     .lines()
@@ -183,8 +183,8 @@ class SortedWindowPropertyTest {
     private static final List<String> OF_MORE_ROWS =
             """
             dev, (array_agg(ts ORDER BY ts))[-2], first(ts ORDER BY ts) FROM $ GROUP BY 1
-            dev, (array_agg(ts ORDER BY ts))[3:][9], (array_agg(ts ORDER BY ts))[:2] FROM $ GROUP BY 1
-            dev, (array_agg(ts ORDER BY ts))[2], (array_agg(ts ORDER BY ts DESC))[2] FROM $ GROUP BY 1
+            dev, (list(ts ORDER BY ts))[3:][9], (list(ts ORDER BY ts))[:2] FROM $ GROUP BY 1
+            dev, (list(ts ORDER BY ts))[2], (list(ts ORDER BY ts DESC))[2] FROM $ GROUP BY 1
             dev, (array_agg(ts ORDER BY ts) FILTER (n = 2))[1:2] FROM $ GROUP BY 1
             dev, max(v, 3), count(*) FROM $ GROUP BY 1
             dev, max(v, 3) FROM $ AND hash(n) % 2 = 0 GROUP BY 1
@@ -226,7 +226,8 @@ class SortedWindowPropertyTest {
                     SELECT dev, count(a), count(b), sum(isfinite(a::DOUBLE)::INT),
                       round(pi() + sum((a::DOUBLE + 0.01) * (epoch(ts) %% 13 + part + 20))
                         FILTER (isfinite(a::DOUBLE)), 3),
-                      round(pi() + sum(b::DOUBLE * (epoch(ts) %% 11)) FILTER (isfinite(b::DOUBLE)), 3)
+                      round(pi() + sum(b::DOUBLE * (epoch(ts) %% 11))
+                        FILTER (isfinite(b::DOUBLE)), 3)
                     FROM (SELECT *, %s FROM few WHERE %s) WHERE %s GROUP BY dev
                     """
                             .formatted(

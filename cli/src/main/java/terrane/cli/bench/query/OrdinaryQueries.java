@@ -99,6 +99,16 @@ public final class OrdinaryQueries {
               min(greptime_timestamp) AS peak FROM %1$s WHERE usage_user > 90 GROUP BY 1) p JOIN \
               %1$s c ON c.hostname = p.hostname AND c.greptime_timestamp BETWEEN peak AND peak + \
               INTERVAL 4 HOUR GROUP BY 1
+            quartiles: SELECT quartile, avg(usage_system) FROM (SELECT *, ntile(4) OVER (PARTITION \
+              BY hostname ORDER BY usage_user) AS quartile FROM %1$s) GROUP BY 1
+            streaks: SELECT hostname, max(length) FROM (SELECT hostname, count(*) AS length FROM \
+              (SELECT *, count_if(usage_user <= 90) OVER (PARTITION BY hostname ORDER BY \
+              greptime_timestamp) AS streak FROM %1$s) GROUP BY hostname, streak) GROUP BY 1
+            trends: SELECT hostname, max(slope) FROM (SELECT hostname, regr_slope(usage_user, \
+              usage_system) OVER (PARTITION BY hostname ORDER BY greptime_timestamp ROWS 60 \
+              PRECEDING) AS slope FROM %1$s) WHERE isfinite(slope) GROUP BY 1
+            last-values: SELECT hostname, (array_agg(usage_user ORDER BY greptime_timestamp \
+              DESC))[1:3] FROM %1$s GROUP BY 1
             logarithms: SELECT region, exp(avg(ln(1 + usage_user * usage_idle))) FROM %1$s GROUP \
               BY region
             random-rows: SELECT * FROM %1$s ORDER BY random() LIMIT 100

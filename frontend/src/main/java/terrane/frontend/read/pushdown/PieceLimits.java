@@ -12,18 +12,21 @@ import terrane.query.plan.CutSelect;
 /// they cannot, there is no limit: the last method would fetch even more.
 ///
 /// @param rowsMax filtered rows of one piece in one region
+/// @param limitsWindows whether that holds for pieces with windows too. To send their rows takes
+///   half as long as DuckDB needs for a window
 /// @param limitsGroups whether regions are asked to give up at many small groups of series
 /// @param limitsLastRows see [LastRowPiece#FEW]
 /// @param limitsBuckets see [PieceRequest#mayBeCutAgain]
 /// @param takesPeriods see [terrane.core.FormatLevel#PERIODS]
 public record PieceLimits(
         long rowsMax,
+        boolean limitsWindows,
         boolean limitsGroups,
         boolean limitsLastRows,
         boolean limitsBuckets,
         boolean takesPeriods) {
     public static final PieceLimits NONE =
-            new PieceLimits(Long.MAX_VALUE, false, false, false, false);
+            new PieceLimits(Long.MAX_VALUE, false, false, false, false, false);
 
     /// Why a query ends at [#rowsMax].
     public static final String EXCEEDED =
@@ -46,25 +49,28 @@ public record PieceLimits(
         // Several datanodes cannot compute every aggregate. A second piece of one mention lists the
         // values of a tag.
         return new PieceLimits(
-                rowsMax(select), hasOneReader || select.pieces().size() > 1, false, false, false);
-    }
-
-    /// To send the rows of a scan's windows takes half as long as DuckDB needs for these.
-    private static long rowsMax(CutSelect select) {
-        if (select.windowCount() > 0 && !select.leavesWindows()) {
-            return Long.MAX_VALUE;
-        }
-        return select.isNarrowedLate() || select.hasWindows() ? NARROWED_ROWS_MAX : ROWS_MAX;
+                select.isNarrowedLate() || select.hasWindows() ? NARROWED_ROWS_MAX : ROWS_MAX,
+                select.leavesWindows(),
+                hasOneReader || select.pieces().size() > 1,
+                false,
+                false,
+                false);
     }
 
     /// For a statement that may be cut again.
     public PieceLimits ofFirstCut(boolean mayHaveLastRows, boolean mayHaveBuckets) {
         return new PieceLimits(
-                rowsMax, limitsGroups, mayHaveLastRows, mayHaveBuckets, takesPeriods);
+                rowsMax,
+                limitsWindows,
+                limitsGroups,
+                mayHaveLastRows,
+                mayHaveBuckets,
+                takesPeriods);
     }
 
     public PieceLimits withPeriods(boolean areTaken) {
-        return new PieceLimits(rowsMax, limitsGroups, limitsLastRows, limitsBuckets, areTaken);
+        return new PieceLimits(
+                rowsMax, limitsWindows, limitsGroups, limitsLastRows, limitsBuckets, areTaken);
     }
 
     /// What a region is asked.
@@ -105,7 +111,9 @@ public record PieceLimits(
     /// @param rowCount that one region has sent so far
     /// @throws TerraneException.Rejected with code UNSUPPORTED if the next method should answer
     void check(PieceRequest request, long rowCount) {
-        if (rowCount > rowsMax && request.shape() instanceof Shape.Filtered) {
+        if (rowCount > rowsMax
+                && request.shape() instanceof Shape.Filtered
+                && (limitsWindows || request.windows().isEmpty())) {
             throw TerraneException.rejected(ErrorCode.UNSUPPORTED, EXCEEDED);
         }
     }

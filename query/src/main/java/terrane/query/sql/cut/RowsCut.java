@@ -14,6 +14,7 @@ import terrane.query.sql.cut.relation.CutScope;
 import terrane.query.sql.cut.relation.FirstAggregates;
 import terrane.query.sql.cut.relation.FlatRelation;
 import terrane.query.sql.cut.relation.JoinTree;
+import terrane.query.sql.cut.relation.RowNumbers;
 import terrane.query.sql.cut.relation.Trees;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.Expr.Kind;

@@ -12,25 +12,22 @@ import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.query.plan.OtherQueryException;
 import terrane.query.sql.analyze.SqlType;
-import terrane.query.sql.cut.relation.CountedQuantiles;
 import terrane.query.sql.cut.relation.CutScope;
 import terrane.query.sql.cut.relation.FlatRelation;
-import terrane.query.sql.cut.relation.ScanAbility;
 import terrane.query.sql.cut.relation.Trees;
 import terrane.query.sql.tree.Expr;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /// Divides calls of window functions into functions of the scan, and expressions over their columns
 /// with the same type and value.
 final class WindowCalls {
     private static final int FUNCTIONS_MAX = 64;
-    private static final RowExpr ONE = new RowExpr.WholeValue(1);
-    private static final Frame ALL = new Frame(false, Long.MIN_VALUE, Long.MAX_VALUE);
+    static final RowExpr ONE = new RowExpr.WholeValue(1);
+    static final Frame ALL = new Frame(false, Long.MIN_VALUE, Long.MAX_VALUE);
     private static final Frame UP_TO_ROW = new Frame(false, Long.MIN_VALUE, 0);
     private static final Frame BEFORE_PEERS = new Frame(true, Long.MIN_VALUE, -1);
 
@@ -105,22 +102,16 @@ final class WindowCalls {
     /// @param condition resolved
     Expr isFirst(Optional<Expr> condition) {
         var counted = condition.map(each -> only(each, ONE, false)).orElse(ONE);
-        var sorting = new Windows.Sorting(keys, List.of());
-        Function<Frame, String> count =
-                frame ->
-                        Windows.columnName(
-                                add(
-                                        new Windows.Function(
-                                                        Kind.COUNT,
-                                                        counted,
-                                                        frame,
-                                                        ColumnType.INT64)
-                                                .with(sorting)));
-        String sql = count.apply(UP_TO_ROW) + " = 1";
+        String sql = count(counted, UP_TO_ROW) + " = 1";
         if (condition.isPresent()) {
-            sql += " AND %s = 1".formatted(count.apply(new Frame(false, 0, 0)));
+            sql += " AND %s = 1".formatted(count(counted, new Frame(false, 0, 0)));
         }
         return Trees.copy(scope.binder().parse(sql));
+    }
+
+    private String count(RowExpr operand, Frame frame) {
+        var function = new Windows.Function(Kind.COUNT, operand, frame, ColumnType.INT64);
+        return Windows.columnName(add(function.with(new Windows.Sorting(keys, List.of()))));
     }
 
     /// An operand where a condition holds, and else null.
@@ -139,7 +130,8 @@ final class WindowCalls {
         return functions.indexOf(function);
     }
 
-    private final class Call {
+    /// One call, and the columns that it adds.
+    final class Call {
         private final Expr call;
         private final WindowFrames frames;
         private final Windows.Sorting sorting;
@@ -160,12 +152,9 @@ final class WindowCalls {
 
         String sql() {
             String name = call.function();
-            if (!call.is(Expr.Kind.WINDOW)) {
-                return ofGroup(name + ":" + call.arguments().size());
-            }
-            if (call.isForm("WINDOW_AGGREGATE")) {
+            if (!call.is(Expr.Kind.WINDOW) || call.isForm("WINDOW_AGGREGATE")) {
                 unless(!skipsNulls, name + " needs all rows");
-                return typed(aggregate(name + ":" + call.arguments().size()));
+                return new WindowAggregates(this, call, frames, builder, scope).sql();
             }
             unless(frames.isOrdered() && !call.node().has("filter_expr"), name + " needs all rows");
             return switch (name) {
@@ -246,80 +235,33 @@ final class WindowCalls {
                     Windows.columnId(index(Kind.COUNT, ONE, frame, ColumnType.INT64)));
         }
 
-        private Optional<Expr> filter() {
-            return call.node()
-                    .optional(call.is(Expr.Kind.WINDOW) ? "filter_expr" : "filter")
-                    .map(Expr::of);
-        }
-
-        private String ofGroup(String signature) {
-            return switch (signature) {
-                case "first:1" -> inOrder(Kind.FIRST);
-                case "last:1" -> inOrder(Kind.LAST);
-                case "arg_min_null:2" -> atExtreme(Kind.FIRST, false);
-                case "arg_max_null:2" -> atExtreme(Kind.LAST, true);
-                case "arg_min:2", "argmin:2", "min_by:2" -> atExtreme(Kind.FIRST_PRESENT, false);
-                case "arg_max:2", "argmax:2", "max_by:2" -> atExtreme(Kind.LAST_PRESENT, true);
-                case "min:1", "max:1" ->
-                        result.equals(SqlType.TEXT) ? extremeText() : typed(aggregate(signature));
-                default -> typed(aggregate(signature));
-            };
-        }
-
-        /// @param kind for the call's own order
-        private String inOrder(Kind kind) {
-            var orders = call.node().path("order_bys").path("orders").valueStream().toList();
-            boolean isByTime =
-                    orders.stream()
-                            .map(order -> Expr.of(order.path("expression")))
-                            .allMatch(key -> WindowFrames.isTime(key, relation));
-            unless(!orders.isEmpty() && isByTime, call.function() + " needs all rows");
-            return atEnd(Trees.isDescending(orders.getFirst()) ? kind.mirrored() : kind);
-        }
-
-        /// The first argument in the row in which the second is least or greatest.
-        ///
-        /// @param kind if the second is the time
-        private String atExtreme(Kind kind, boolean isGreatest) {
-            var value = call.argument(0);
-            var by = call.argument(1);
-            unless(!call.isOrdered(), call.function() + " needs all rows");
-            if (WindowFrames.isTime(by, relation)) {
-                return atEnd(kind);
-            }
-            unless(kind.skipsNulls() && filter().isEmpty(), call.function() + " needs all rows");
-            var key = builder.comparable(by);
-            var own =
-                    Operation.IF.of(
-                            Operation.IS_NULL.of(key),
-                            new RowExpr.NullValue(builder.type(value).isReal()),
-                            builder.build(value));
-            var sorted = sortedBy(List.of(new SortKey(key, isGreatest, false)));
-            return typed(sorted.column(Kind.FIRST_PRESENT, own, ALL, held(value)));
-        }
-
-        private String extremeText() {
-            var key = PartitionKeys.value(call.argument(0), relation, builder);
-            return sortedBy(List.of(new SortKey(key, call.function().equals("max"), false)))
-                    .atEnd(Kind.FIRST);
-        }
-
-        private Call sortedBy(List<SortKey> order) {
+        Call sortedBy(List<SortKey> order) {
             return new Call(call, frames, order);
         }
 
-        private String atEnd(Kind kind) {
-            unless(filter().isEmpty(), call.function() + " needs all rows");
-            return picked(kind, frames.written());
-        }
-
-        private String typed(String value) {
+        String typed(String value) {
             return "CAST(%s AS %s)".formatted(value, result.name());
         }
 
         /// @return the name of its column
-        private String column(Kind kind, RowExpr operand, Frame frame, ColumnType type) {
+        String column(Kind kind, RowExpr operand, Frame frame, ColumnType type) {
             return Windows.columnName(index(kind, operand, frame, type));
+        }
+
+        /// @param function its frame is for ascending times
+        String column(Windows.Function function) {
+            return Windows.columnName(add(function.with(sorting)));
+        }
+
+        /// An operand in the rows that pass the call's `FILTER`, and else null.
+        RowExpr filtered(RowExpr operand, boolean isReal) {
+            return filter().map(each -> only(each, operand, isReal)).orElse(operand);
+        }
+
+        Optional<Expr> filter() {
+            return call.node()
+                    .optional(call.is(Expr.Kind.WINDOW) ? "filter_expr" : "filter")
+                    .map(Expr::of);
         }
 
         private int index(Kind kind, RowExpr operand, Frame frame, ColumnType type) {
@@ -354,7 +296,7 @@ final class WindowCalls {
             return picked(isFirst == frames.isDescending() ? earliest.mirrored() : earliest, frame);
         }
 
-        private String picked(Kind kind, Frame frame) {
+        String picked(Kind kind, Frame frame) {
             var value = call.argument(0);
             var field = field(value).filter(column -> SqlType.of(column.type()).equals(result));
             if (field.isPresent()) {
@@ -375,7 +317,7 @@ final class WindowCalls {
         }
 
         /// The type of a column that holds the values of an expression.
-        private ColumnType held(Expr value) {
+        ColumnType held(Expr value) {
             var type = builder.type(value);
             if (type.isReal() || type.sql().isInteger()) {
                 return type.isReal() ? ColumnType.FLOAT64 : ColumnType.INT64;
@@ -387,155 +329,6 @@ final class WindowCalls {
                             .orElseThrow(() ->
                                     new OtherQueryException(
                                             "a window has the type " + type.sql().name()));
-        }
-
-        private String aggregate(String signature) {
-            return switch (signature) {
-                case "count:0", "count_star:0" -> reduced(Kind.COUNT, ONE, false, ColumnType.INT64);
-                case "count:1" -> count();
-                case "sum:1" -> sum();
-                case "avg:1", "mean:1" -> "%s::DOUBLE / %s".formatted(sum(), count());
-                case "min:1" -> reduced(Kind.MIN, held(call.argument(0)));
-                case "max:1" -> reduced(Kind.MAX, held(call.argument(0)));
-                case "bool_and:1" -> ofConditions(Kind.MIN, ColumnType.BOOLEAN);
-                case "bool_or:1" -> ofConditions(Kind.MAX, ColumnType.BOOLEAN);
-                case "count_if:1", "countif:1" -> ofConditions(Kind.SUM, ColumnType.INT64);
-                case "var_samp:1", "variance:1" -> variance(1);
-                case "var_pop:1" -> variance(0);
-                case "stddev:1", "stddev_samp:1" -> "sqrt(%s)".formatted(variance(1));
-                case "stddev_pop:1" -> "sqrt(%s)".formatted(variance(0));
-                case "covar_pop:2" -> "%s / %s".formatted(products(0, 1), pairCount());
-                case "covar_samp:2" ->
-                        "%s / nullif(%s - 1, 0)".formatted(products(0, 1), pairCount());
-                case "regr_slope:2" -> "%s / %s".formatted(products(0, 1), products(1, 1));
-                case "regr_intercept:2" ->
-                        "%s - %s / nullif(%s, 0) * %s"
-                                .formatted(mean(0), products(0, 1), products(1, 1), mean(1));
-                case "regr_r2:2" ->
-                        "CASE WHEN %s = 0 THEN NULL WHEN %s = 0 THEN 1 ELSE pow(%s, 2) END"
-                                .formatted(products(1, 1), products(0, 0), correlation());
-                case "corr:2" -> correlation();
-                case "median:1" -> quantile(call.argument(0), Expr.ofNumber("0.5"));
-                case "quantile_cont:2", "quantile_disc:2", "quantile:2", "approx_quantile:2" ->
-                        quantile(call.argument(0), call.argument(1));
-                case "quantile_cont:1", "quantile_disc:1" ->
-                        quantile(withinGroup(), call.argument(0));
-                default -> throw new OtherQueryException(call.function() + " needs all rows");
-            };
-        }
-
-        private String correlation() {
-            return "%s / (sqrt(%s) * sqrt(%s))"
-                    .formatted(products(0, 1), products(0, 0), products(1, 1));
-        }
-
-        /// One of two arguments as a double, in the rows that have both.
-        private RowExpr paired(int place) {
-            unless(
-                    scope.ability().maySort()
-                            && call.arguments().stream()
-                                    .map(builder::type)
-                                    .allMatch(ScanType::isNumber),
-                    call.function() + " needs all rows");
-            return Operation.IF.of(
-                    Operation.IS_NULL.of(builder.build(call.argument(1 - place))),
-                    new RowExpr.NullValue(true),
-                    builder.build(call.argument(place), ScanType.DOUBLE));
-        }
-
-        private String pairCount() {
-            return reduced(Kind.COUNT, paired(0), true, ColumnType.INT64);
-        }
-
-        private String mean(int place) {
-            return "(%s / %s)"
-                    .formatted(
-                            reduced(Kind.SUM, paired(place), true, ColumnType.FLOAT64),
-                            pairCount());
-        }
-
-        /// The sum of the products of two arguments' deviations from their means.
-        private String products(int one, int other) {
-            if (one == other) {
-                return reduced(Kind.SPREAD, paired(one), true, ColumnType.FLOAT64);
-            }
-            var first = filter().map(each -> only(each, paired(one), true)).orElse(paired(one));
-            var second = builder.build(call.argument(other), ScanType.DOUBLE);
-            var frame = frames.ascending(frames.written());
-            return Windows.columnName(
-                    add(Windows.Function.ofPairs(first, second, frame).with(sorting)));
-        }
-
-        private Expr withinGroup() {
-            var orders = call.node().path("order_bys").path("orders");
-            unless(
-                    orders.size() == 1 && !Trees.isDescending(orders.path(0)),
-                    call.function() + " needs all rows in order");
-            return Expr.of(orders.path(0).path("expression"));
-        }
-
-        private String quantile(Expr value, Expr fraction) {
-            var quantiles =
-                    CountedQuantiles.of(
-                                    call.function(),
-                                    builder.sqlType(value),
-                                    fraction,
-                                    builder.sqlType(fraction),
-                                    scope.binder())
-                            .filter(_ -> scope.ability().has(ScanAbility.TEXTS))
-                            .filter(_ -> !call.isOrdered() || call.arguments().size() == 1)
-                            .orElseThrow(() ->
-                                    new OtherQueryException(call.function() + " needs all rows"));
-            var real = quantiles.counted(builder.build(value, ScanType.DOUBLE));
-            var counted = filter().map(each -> only(each, real, true)).orElse(real);
-            var frame = frames.ascending(frames.written());
-            return quantiles.sql(each ->
-                    Windows.columnName(
-                            add(Windows.Function.of(each, counted, frame).with(sorting))));
-        }
-
-        private String count() {
-            var value = call.argument(0);
-            var text = relation.stored(value).filter(column -> column.type().isText());
-            if (text.isPresent()) {
-                var test =
-                        new RowExpr.TextTest(
-                                text.get().id(), RowExpr.TextRelation.EQUAL, List.of());
-                return reduced(Kind.COUNT, test, false, ColumnType.INT64);
-            }
-            return reduced(Kind.COUNT, ColumnType.INT64);
-        }
-
-        private String sum() {
-            checkNumber();
-            return reduced(Kind.SUM, held(call.argument(0)));
-        }
-
-        private String ofConditions(Kind kind, ColumnType type) {
-            return reduced(kind, builder.build(call.argument(0), ScanType.BOOLEAN), false, type);
-        }
-
-        private void checkNumber() {
-            var type = builder.type(call.argument(0));
-            unless(type.isReal() || type.sql().isInteger(), "a window adds " + type.sql().name());
-        }
-
-        /// @param less than the number of values, by which the squared deviations are divided
-        private String variance(int less) {
-            checkNumber();
-            var real = builder.build(call.argument(0), ScanType.DOUBLE);
-            return "%s / nullif(%s - %d, 0)"
-                    .formatted(reduced(Kind.SPREAD, real, true, ColumnType.FLOAT64), count(), less);
-        }
-
-        private String reduced(Kind kind, ColumnType type) {
-            var value = call.argument(0);
-            return reduced(kind, builder.build(value), builder.type(value).isReal(), type);
-        }
-
-        private String reduced(Kind kind, RowExpr operand, boolean isReal, ColumnType type) {
-            var counted = filter().map(each -> only(each, operand, isReal)).orElse(operand);
-            return column(kind, counted, frames.written(), type);
         }
     }
 }

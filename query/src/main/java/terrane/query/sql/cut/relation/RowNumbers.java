@@ -1,8 +1,5 @@
-package terrane.query.sql.cut;
+package terrane.query.sql.cut.relation;
 
-import terrane.query.sql.cut.relation.Comparison;
-import terrane.query.sql.cut.relation.FlatRelation;
-import terrane.query.sql.cut.relation.Trees;
 import terrane.query.sql.narrow.ConstantEvaluator;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.Expr.Kind;
@@ -26,7 +23,7 @@ public final class RowNumbers {
     private RowNumbers() {}
 
     /// The call, if it is the one window of a SELECT.
-    static Optional<Expr> onlyWindow(QueryNode select) {
+    public static Optional<Expr> onlyWindow(QueryNode select) {
         var windows =
                 Trees.results(select).stream()
                         .flatMap(Trees::parts)
@@ -41,7 +38,7 @@ public final class RowNumbers {
     }
 
     /// Whether the statement may keep only the first rows of a SELECT's one window.
-    static boolean mayBeBound(QueryNode select) {
+    public static boolean mayBeBound(QueryNode select) {
         return onlyWindow(select)
                 .filter(window ->
                         window.node().has(BOUND)
@@ -50,7 +47,7 @@ public final class RowNumbers {
     }
 
     /// Tells the subquery of a SELECT what its WHERE keeps.
-    static void noteBound(QueryNode outer) {
+    public static void noteBound(QueryNode outer) {
         if (outer.from().kind() == RelationNode.Kind.SUBQUERY) {
             onlyWindow(outer.from().query())
                     .ifPresent(window ->
@@ -105,7 +102,7 @@ public final class RowNumbers {
     }
 
     /// The greatest number that the statement keeps of a SELECT's one window.
-    static Optional<Long> bound(Expr window, QueryNode select, FlatRelation relation) {
+    public static Optional<Long> bound(Expr window, QueryNode select, FlatRelation relation) {
         if (isHidden(window, relation)) {
             return Optional.empty();
         }
