@@ -48,13 +48,7 @@ final class FrameAggregates {
         }
     }
 
-    /// @param values of its operand
     /// @throws ArithmeticException if a sum overflows, or a spread is not finite
-    ColumnValues compute(Windows.Function function, ColumnValues values) {
-        return compute(function, List.of(values));
-    }
-
-    /// The same with the values of each operand.
     ColumnValues compute(Windows.Function function, List<ColumnValues> operands) {
         var values = operands.getFirst();
         return function.kind().picksRow()

@@ -3,9 +3,19 @@ package terrane.engine.window;
 import terrane.core.scan.RowExpr;
 import terrane.core.scan.Windows;
 
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.stream.IntStream;
+
 /// How far the frames of some functions reach around a row. So a partition that is too large to
-/// hold can be computed in steps of time.
+/// hold can be computed in steps of time. A function that reads another reaches as far as both.
 record FrameReach(Windows windows) {
+    /// Looks into the rows that are held.
+    interface Operands {
+        /// @return the last of the first rows in which a function's operand is not null, or -1
+        int lastPresent(int columnId, int count) throws IOException;
+    }
+
     /// Whether a row needs no rows that are arbitrarily late, and [EarlierRows] can stand for those
     /// that are arbitrarily early.
     boolean isBounded() {
@@ -14,59 +24,80 @@ record FrameReach(Windows windows) {
     }
 
     private static boolean isBounded(Windows.Function function) {
-        boolean hasOneState = function.kind().compareTo(Windows.Kind.SPREAD) < 0;
-        return function.frame().last() != Long.MAX_VALUE
-                && (function.frame().first() != Long.MIN_VALUE || hasOneState)
-                && !function.sorts()
-                && function.operands().flatMap(RowExpr::columnIds).noneMatch(Windows::isFunction);
+        return (function.frame().last() != Long.MAX_VALUE || endsAtValue(function))
+                && (function.frame().first() != Long.MIN_VALUE || function.percentile().isEmpty())
+                && !function.sorts();
+    }
+
+    /// Whether it looks only as far as the next value, as `lead … IGNORE NULLS` does.
+    private static boolean endsAtValue(Windows.Function function) {
+        var frame = function.frame();
+        return function.kind() == Windows.Kind.FIRST_PRESENT
+                && frame.last() == Long.MAX_VALUE
+                && frame.first() != Long.MIN_VALUE
+                && frame.first() <= (frame.isByTime() ? 0 : Integer.MAX_VALUE);
+    }
+
+    /// The indexes of the functions that one reads. They come before it.
+    private IntStream inputs(int index) {
+        return windows.functions()
+                .get(index)
+                .operands()
+                .flatMap(RowExpr::columnIds)
+                .filter(Windows::isFunction)
+                .mapToInt(id -> id - Windows.columnId(0));
     }
 
     /// How many of the first rows have all of their frames.
     ///
     /// @param times of the rows, ascending
     /// @param known no row up to this time is missing
-    int completeCount(long[] times, long known) {
+    int completeCount(long[] times, long known, Operands operands) throws IOException {
         if (windows.buckets().isPresent()) {
             var spans = windows.buckets().get().spans();
             return countUpTo(times, Math.subtractExact(spans.of(known + 1), 1));
         }
-        long count = times.length;
-        for (var function : windows.functions()) {
-            var frame = function.frame();
+        int[] counts = new int[windows.functions().size()];
+        for (int i = 0; i < counts.length; i++) {
+            var frame = windows.functions().get(i).frame();
+            int ready = inputs(i).map(input -> counts[input]).min().orElse(times.length);
             long ahead = Math.max(0, frame.last());
-            long own =
-                    frame.isByTime()
-                            ? countUpTo(times, Math.subtractExact(known, ahead))
-                            : times.length - ahead;
-            count = Math.min(count, own);
+            long own;
+            if (endsAtValue(windows.functions().get(i))) {
+                own =
+                        operands.lastPresent(Windows.columnId(i), ready)
+                                + 1
+                                - Math.max(0, frame.first());
+            } else if (frame.isByTime()) {
+                long readyTime = ready < times.length ? times[ready] - 1 : known;
+                own = countUpTo(times, Math.subtractExact(readyTime, ahead));
+            } else {
+                own = ready - ahead;
+            }
+            counts[i] = (int) Math.max(0, own);
         }
-        return (int) Math.max(0, count);
+        return Arrays.stream(counts).min().orElse(times.length);
     }
 
-    /// How many of the first rows are at most [EarlierRows] for the rows from one on, and for those
-    /// that are yet to come.
-    int spareCount(long[] times, int next, long known) {
-        if (windows.buckets().isPresent()) {
-            return next;
+    /// For each function, how many of the first rows are at most [EarlierRows] for the rows from
+    /// one on, and for those that are yet to come.
+    int[] spareCounts(long[] times, int next, long known) {
+        int[] counts = new int[windows.functions().size()];
+        // Until its turn, a function has here the first row whose value is still needed.
+        Arrays.fill(counts, next);
+        for (int i = counts.length - 1; i >= 0 && windows.buckets().isEmpty(); i--) {
+            var frame = windows.functions().get(i).frame();
+            long nearest = frame.first() == Long.MIN_VALUE ? frame.last() : frame.first();
+            long back = Math.min(0, Math.min(nearest, frame.last()));
+            long time = counts[i] < times.length ? times[counts[i]] : known;
+            int spare =
+                    frame.isByTime()
+                            ? countUpTo(times, Math.addExact(time, back - 1))
+                            : (int) Math.max(0, counts[i] + back);
+            counts[i] = Math.min(counts[i], spare);
+            inputs(i).forEach(input -> counts[input] = Math.min(counts[input], spare));
         }
-        long count = next;
-        long time = next < times.length ? times[next] : known;
-        for (var function : windows.functions()) {
-            var frame = function.frame();
-            long back =
-                    Math.min(
-                            0,
-                            frame.first() == Long.MIN_VALUE
-                                    ? frame.last()
-                                    : Math.min(frame.first(), frame.last()));
-            count =
-                    Math.min(
-                            count,
-                            frame.isByTime()
-                                    ? countUpTo(times, Math.addExact(time, back - 1))
-                                    : next + back);
-        }
-        return (int) Math.max(0, count);
+        return counts;
     }
 
     private static int countUpTo(long[] times, long time) {

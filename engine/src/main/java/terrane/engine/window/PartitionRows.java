@@ -170,20 +170,37 @@ final class PartitionRows {
         return buckets;
     }
 
+    /// See [FrameReach.Operands].
+    int lastPresent(int columnId, int count) throws IOException {
+        var values = operand(columnId);
+        int row = count - 1;
+        while (row >= 0 && values.isNull(row)) {
+            row--;
+        }
+        return row;
+    }
+
     /// Notes what later frames need of the first rows.
     ///
+    /// @param spareCounts see [FrameReach#spareCounts]
+    /// @param count of the rows that will no longer be held
     /// @return for each member how many of its rows these are
-    int[] forget(int count) throws IOException {
-        var functions = layout.windows().functions();
-        for (int i = 0; count > 0 && i < functions.size(); i++) {
+    int[] forget(int[] spareCounts, int count) throws IOException {
+        // A function that is computed only now still needs the old ones.
+        var updated = new HashMap<Integer, EarlierRows>();
+        for (int i = 0; i < spareCounts.length && layout.windows().buckets().isEmpty(); i++) {
             int id = Windows.columnId(i);
-            if (functions.get(i).frame().first() == Long.MIN_VALUE
-                    && layout.windows().buckets().isEmpty()) {
-                earlier.put(
-                        id, EarlierRows.of(earlier.get(id), functions.get(i), operand(id), count));
+            if (layout.windows().function(id).frame().first() == Long.MIN_VALUE) {
+                updated.put(id, earlier(id).upTo(operands(id), spareCounts[i], count));
             }
         }
+        earlier.putAll(updated);
         return runs.stream().mapToInt(run -> run.countBefore(count)).toArray();
+    }
+
+    private EarlierRows earlier(int columnId) {
+        return Objects.requireNonNullElseGet(
+                earlier.get(columnId), () -> EarlierRows.none(layout.windows().function(columnId)));
     }
 
     private ColumnValues column(int place) throws IOException {
@@ -209,12 +226,7 @@ final class PartitionRows {
         var parts =
                 layout.windows().buckets().isPresent() ? buckets() : FrameBounds.whole(rows.length);
         var frames = FrameBounds.of(function.frame(), times, parts);
-        var before = earlier.get(column.id());
-        return Columns.as(
-                column,
-                before == null
-                        ? new FrameAggregates(frames).compute(function, values)
-                        : before.compute(frames, values.getFirst()));
+        return Columns.as(column, earlier(column.id()).compute(frames, values));
     }
 
     private SortedPartition sorted(Windows.Sorting sorting) throws IOException {

@@ -347,10 +347,13 @@ public final class WindowStage {
             var members = own.stream().map(Series::member).toList();
             var held = open(partition, members, collected);
             int complete =
-                    Math.max(partition.passedCount, reach.completeCount(held.times(), known));
+                    Math.max(
+                            partition.passedCount,
+                            reach.completeCount(held.times(), known, held::lastPresent));
             pass(held, partition.passedCount, complete, worker);
-            int spare = reach.spareCount(held.times(), complete, known);
-            int[] forgotten = held.forget(spare);
+            int[] spareCounts = reach.spareCounts(held.times(), complete, known);
+            int spare = Arrays.stream(spareCounts).min().orElse(complete);
+            int[] forgotten = held.forget(spareCounts, spare);
             partition.passedCount = complete - spare;
             for (int i = 0; i < members.size(); i++) {
                 int count = members.get(i).rows().length - forgotten[i];

@@ -38,17 +38,18 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import java.util.function.IntPredicate;
-import java.util.function.ToLongFunction;
+import java.util.function.Function;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /// Random windows give what a plain loop over each frame gives, however little a thread may hold.
 class WindowSharesTest {
-    private static final int ROUNDS = 70;
+    private static final int ROUNDS = Integer.getInteger("terrane.rounds", 1) * 150;
     private static final ColumnType TIME = ColumnType.TIMESTAMP_MILLISECOND;
     private static final TableSchema SCHEMA =
             new TableSchema(
@@ -89,11 +90,10 @@ class WindowSharesTest {
         for (int round = 0; round < ROUNDS; round++) {
             var buckets = buckets();
             boolean maySort = buckets.filter(WindowBuckets::keepsOneRow).isEmpty();
-            var functions =
-                    Stream.generate(this::function)
-                            .limit(1 + random.nextInt(2))
-                            .map(each -> maySort ? each.with(sorting()) : each)
-                            .toList();
+            var functions = new ArrayList<Windows.Function>();
+            for (int count = 1 + random.nextInt(4); functions.size() < count; ) {
+                functions.add(maySort ? nested(functions) : function(3));
+            }
             var windows =
                     new Windows(
                             random.nextBoolean() ? List.of(1) : List.of(),
@@ -102,11 +102,7 @@ class WindowSharesTest {
                             false,
                             List.of(),
                             buckets);
-            var expected =
-                    written.stream()
-                            .filter(row -> isKept(row, windows))
-                            .map(row -> expected(row, windows))
-                            .toList();
+            var expected = expected(windows);
             for (long shareBytes : new long[] {1_500, 1 << 20}) {
                 assertThat(computed(windows, shareBytes, caches))
                         .as("%s within %d bytes", windows, shareBytes)
@@ -115,7 +111,40 @@ class WindowSharesTest {
         }
     }
 
-    private Windows.Function function() {
+    @Test
+    void stepsOfTimeKeepSpreadsWithoutBeginning() throws Exception {
+        for (int time = 0; time < 600; time++) {
+            write(
+                    new Row(
+                            0,
+                            time,
+                            Optional.of(random.nextLong(50))
+                                    .filter(_ -> written.size() > 99 && random.nextInt(4) > 0)));
+        }
+        var value = RowExpr.Operation.TO_REAL.of(new RowExpr.Stored(3));
+        var time = RowExpr.Operation.TO_REAL.of(new RowExpr.Stored(2));
+        var frame = new Windows.Frame(false, Long.MIN_VALUE, -2);
+        var functions =
+                List.of(
+                        new Windows.Function(Windows.Kind.SPREAD, value, frame, ColumnType.FLOAT64),
+                        Windows.Function.ofPairs(value, time, frame));
+        var windows = new Windows(List.of(1), List.of(), functions, false);
+
+        assertThat(computed(windows, 1_500, new FileCaches()))
+                .isEqualTo(computed(windows, 1 << 20, new FileCaches()))
+                .contains("50 null null")
+                .doesNotContain("599 null null");
+    }
+
+    /// It may read one of the others.
+    private Windows.Function nested(List<Windows.Function> others) {
+        int input = random.nextInt(others.size() + 1);
+        boolean reads = input < others.size() && others.get(input).type() == ColumnType.INT64;
+        return function(reads ? Windows.columnId(input) : 3).with(sorting());
+    }
+
+    /// @param operand a column of integers
+    private Windows.Function function(int operand) {
         var kinds =
                 List.copyOf(
                         EnumSet.complementOf(
@@ -125,11 +154,14 @@ class WindowSharesTest {
                                         Windows.Kind.JOINT_SPREAD)));
         var kind = kinds.get(random.nextInt(kinds.size()));
         long first = random.nextInt(3) == 0 ? Long.MIN_VALUE : random.nextInt(-12, 4);
-        long last = random.nextInt(12) == 0 ? Long.MAX_VALUE : random.nextInt(-4, 8);
-        boolean isText = kind.picksRow() && random.nextBoolean();
+        long last =
+                random.nextInt(kind == Windows.Kind.FIRST_PRESENT ? 2 : 24) == 0
+                        ? Long.MAX_VALUE
+                        : random.nextInt(-4, 8);
+        boolean isText = kind.picksRow() && operand == 3 && random.nextBoolean();
         return new Windows.Function(
                 kind,
-                new RowExpr.Stored(isText ? 4 : 3),
+                new RowExpr.Stored(isText ? 4 : operand),
                 new Windows.Frame(random.nextBoolean(), first, last),
                 isText ? ColumnType.STRING : ColumnType.INT64);
     }
@@ -138,15 +170,15 @@ class WindowSharesTest {
     private Windows.Sorting sorting() {
         var byValue = new PieceRequest.SortKey(new RowExpr.Stored(3), true, false);
         return new Windows.Sorting(
-                random.nextInt(5) == 0 ? List.of(new RowExpr.Stored(1)) : List.of(),
-                random.nextInt(5) == 0 ? List.of(byValue) : List.of());
+                random.nextInt(10) == 0 ? List.of(new RowExpr.Stored(1)) : List.of(),
+                random.nextInt(10) == 0 ? List.of(byValue) : List.of());
     }
 
     private Optional<WindowBuckets> buckets() {
         long length = 1L + random.nextInt(random.nextBoolean() ? 20 : 400);
         var spans = new PieceRequest.TimeSpans(length, random.nextLong(length), Long.MIN_VALUE);
         var kept = List.of(WindowBuckets.Kept.values()).get(random.nextInt(3));
-        return Optional.of(new WindowBuckets(spans, kept)).filter(_ -> random.nextBoolean());
+        return Optional.of(new WindowBuckets(spans, kept)).filter(_ -> random.nextInt(3) == 0);
     }
 
     private List<Row> partition(Row row, Windows windows) {
@@ -169,46 +201,75 @@ class WindowSharesTest {
         };
     }
 
-    private String expected(Row row, Windows windows) {
-        boolean isWhole = windows.dropsRows();
-        var text = new StringBuilder().append(row.time());
-        for (var function : windows.functions()) {
-            var frame = function.frame();
-            boolean isByValue = !function.sorting().order().isEmpty();
-            ToLongFunction<Row> key = each -> isByValue ? -each.value().orElse(-99L) : each.time();
-            var partition =
-                    partition(row, windows).stream()
-                            .filter(each ->
-                                    function.sorting().keys().isEmpty()
-                                            || each.host() == row.host())
-                            .sorted(Comparator.comparingLong(key))
-                            .toList();
-            long[] keys =
-                    partition.stream().filter(_ -> isByValue).mapToLong(key).distinct().toArray();
-            ToLongFunction<Row> measure =
-                    each ->
-                            isByValue
-                                    ? Arrays.binarySearch(keys, key.applyAsLong(each))
-                                    : each.time();
-            int place = partition.indexOf(row);
-            IntPredicate isInFrame =
-                    at -> {
-                        long distance =
-                                frame.isByTime()
-                                        ? measure.applyAsLong(partition.get(at))
-                                                - measure.applyAsLong(row)
-                                        : at - place;
-                        return isWhole || (distance >= frame.first() && distance <= frame.last());
-                    };
-            var values =
-                    IntStream.range(0, partition.size())
-                            .filter(isInFrame)
-                            .mapToObj(at -> partition.get(at).value())
-                            .toList();
-            text.append(' ')
-                    .append(value(function.kind(), values).map(Object::toString).orElse("null"));
+    private List<String> expected(Windows windows) {
+        var columns = new HashMap<Integer, Map<Row, Optional<Long>>>();
+        var lines = new LinkedHashMap<Row, String>();
+        written.stream()
+                .filter(row -> isKept(row, windows))
+                .forEach(row -> lines.put(row, "" + row.time()));
+        for (int i = 0; i < windows.functions().size(); i++) {
+            var function = windows.functions().get(i);
+            var input = columns.get(((RowExpr.Stored) function.operand()).columnId());
+            var results = new HashMap<Row, Optional<Long>>();
+            for (var row : lines.keySet()) {
+                if (!results.containsKey(row)) {
+                    addResults(
+                            partition(row, windows, function.sorting()),
+                            function,
+                            windows.dropsRows(),
+                            each -> input == null ? each.value() : input.get(each),
+                            results);
+                }
+            }
+            columns.put(Windows.columnId(i), results);
+            lines.replaceAll((row, line) ->
+                    line + " " + results.get(row).map(Object::toString).orElse("null"));
         }
-        return text.toString();
+        return List.copyOf(lines.values());
+    }
+
+    private List<Row> partition(Row row, Windows windows, Windows.Sorting sorting) {
+        return partition(row, windows).stream()
+                .filter(each -> sorting.keys().isEmpty() || each.host() == row.host())
+                .sorted(Comparator.comparingLong(each -> sortKey(each, sorting)))
+                .toList();
+    }
+
+    private static long sortKey(Row row, Windows.Sorting sorting) {
+        return sorting.order().isEmpty() ? row.time() : -row.value().orElse(-99L);
+    }
+
+    private static void addResults(
+            List<Row> partition,
+            Windows.Function function,
+            boolean isWhole,
+            Function<Row, Optional<Long>> operand,
+            Map<Row, Optional<Long>> results) {
+        var frame = function.frame();
+        long[] keys =
+                partition.stream().mapToLong(row -> sortKey(row, function.sorting())).toArray();
+        long[] peers = Arrays.stream(keys).distinct().toArray();
+        long[] measures = new long[keys.length];
+        boolean isByValue = !function.sorting().order().isEmpty();
+        Arrays.setAll(
+                measures,
+                at ->
+                        !frame.isByTime()
+                                ? at
+                                : isByValue ? Arrays.binarySearch(peers, keys[at]) : keys[at]);
+        var operands = partition.stream().map(operand).toList();
+        for (int place = 0; place < keys.length; place++) {
+            long own = measures[place];
+            var values =
+                    IntStream.range(0, keys.length)
+                            .filter(at ->
+                                    isWhole
+                                            || (measures[at] - own >= frame.first()
+                                                    && measures[at] - own <= frame.last()))
+                            .mapToObj(operands::get)
+                            .toList();
+            results.put(partition.get(place), value(function.kind(), values));
+        }
     }
 
     private static Optional<Long> value(Windows.Kind kind, List<Optional<Long>> frame) {
@@ -285,6 +346,9 @@ class WindowSharesTest {
     private static String text(ColumnValues column, int row) {
         if (column.isNull(row)) {
             return "null";
+        }
+        if (column instanceof ColumnValues.Doubles reals) {
+            return Long.toString(Math.round(Math.PI + reals.values()[row]));
         }
         return column instanceof ColumnValues.Bytes texts
                 ? new String(texts.dictionary()[texts.codes()[row]], StandardCharsets.UTF_8)
