@@ -80,3 +80,20 @@ INSERT INTO c (ts, v, host, mode, dc) VALUES (5, 350, 'b', 'idle', 'z');
 
 SELECT d FROM steps WHERE dc = 'z';
 | 50.0 |
+
+-- Further keys and another order hold within each series.
+SELECT mode, v, rank() OVER (PARTITION BY host, mode, v > 2 ORDER BY v DESC) FROM c WHERE host = 'a' AND v < 99;
+methods: PUSHDOWN
+| idle | 1.0 | 1 |
+| idle | 3.0 | 1 |
+| user | 10.0 | 2 |
+| user | 30.0 | 1 |
+
+EXPLAIN SELECT rank() OVER (PARTITION BY host, mode, v > 2 ORDER BY v DESC) FROM c;
+contains: by v DESC for each host, mode
+
+SELECT v, rank() OVER (PARTITION BY host, v > 2 ORDER BY v DESC) FROM c WHERE host = 'a' AND v < 99;
+| 1.0 | 1 |
+| 3.0 | 3 |
+| 10.0 | 2 |
+| 30.0 | 1 |

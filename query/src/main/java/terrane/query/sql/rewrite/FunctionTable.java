@@ -235,9 +235,12 @@ final class FunctionTable {
                             (call, site) ->
                                     IntervalAggregates.apply(call, site)
                                             .or(() -> withoutNanos(call, site))),
+                    new Row("mad:1 approx_quantile:2", FunctionTable::withoutNanos),
                     new Row(
-                            "mad:1 quantile_cont:1 quantile_cont:2 approx_quantile:2",
-                            FunctionTable::withoutNanos),
+                            "quantile_cont:1 quantile_cont:2",
+                            (call, site) ->
+                                    IntervalAggregates.percentile(call, site)
+                                            .or(() -> withoutNanos(call, site))),
                     new Row("median:1 approx_median:1", FunctionTable::median),
                     new Row("approx_percentile_cont:*", FunctionTable::percentile),
                     new Row("approx_percentile_cont_with_weight:3", FunctionTable::weighted),
@@ -375,8 +378,8 @@ final class FunctionTable {
     /// The result is exact, so it needs no number of centroids.
     private static Optional<Expr> percentile(Expr call, Site site) {
         var _ = withoutNanos(call, site);
-        return Optional.of(
-                call.withCall("quantile_cont", call.arguments().stream().limit(2).toList()));
+        var exact = call.withCall("quantile_cont", call.arguments().stream().limit(2).toList());
+        return IntervalAggregates.percentile(exact, site).or(() -> Optional.of(exact));
     }
 
     /// An integer counts days since 1970.

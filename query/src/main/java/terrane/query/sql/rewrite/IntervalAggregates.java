@@ -4,12 +4,14 @@ import terrane.query.sql.analyze.Site;
 import terrane.query.sql.analyze.SqlType;
 import terrane.query.sql.tree.Expr;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /// `sum` and `avg` of intervals, from the sums of their months, days and microseconds. DuckDB has
-/// no such sum, and its average is too large by up to a microsecond for each row.
+/// no such sum, and its average is too large by up to a microsecond for each row. Also their
+/// percentiles.
 final class IntervalAggregates {
     private static final String MICROS_PER_DAY = "86400000000";
     private static final String INTERVAL =
@@ -47,6 +49,33 @@ final class IntervalAggregates {
         return isAverage && hasType(call.argument(0), new SqlType("INTERVAL[]"), site)
                 ? new Template(ofList("$1", false)).apply(call, site)
                 : Optional.empty();
+    }
+
+    /// `quantile_cont`, which DuckDB lacks for intervals. A month counts as 30 days, and a half is
+    /// rounded up, as in `median`.
+    ///
+    /// @return empty unless its values are intervals
+    static Optional<Expr> percentile(Expr call, Site site) {
+        var orders = call.node().path("order_bys").path("orders");
+        int count = call.arguments().size();
+        if (site.isInPivot() || count == 0 || (count == 1 && orders.size() != 1)) {
+            return Optional.empty();
+        }
+        var value = count == 1 ? Expr.of(orders.path(0).path("expression")) : call.argument(0);
+        if (!hasType(value, SqlType.INTERVAL, site)) {
+            return Optional.empty();
+        }
+        boolean isList = site.type(call.arguments().getLast()).name().endsWith("]");
+        site.replace(value, Expr.call("epoch_us", Expr.of(value.node().deepCopy())));
+        String interval = "make_timestamp(floor(%s + 0.5)::BIGINT) - make_timestamp(0)";
+        return Optional.of(
+                Template.fill(
+                        isList
+                                ? "list_transform($1, lambda __e: %s)"
+                                        .formatted(interval.formatted("__e"))
+                                : interval.formatted("$1"),
+                        List.of(Expr.of(call.unnamed().deepCopy())),
+                        site));
     }
 
     private static boolean hasType(Expr value, SqlType type, Site site) {
