@@ -304,6 +304,13 @@ class SortedWindowPropertyTest {
                 INTO (dev >= 'd9' AND part < 1, dev >= 'd9' AND part >= 1)
                 """);
         check(dice.pick(SMALL_GROUPS).replace("$", "many"), "UTC");
+        String ranks =
+                "SELECT max(r) FROM (SELECT rank() OVER (PARTITION BY dev ORDER BY v) r"
+                        + " FROM many WHERE ";
+        checkSmall(ranks + "dev < 'd9' OR part = 0)", 10);
+        check(ranks + "true)", "UTC");
+        assertThat(session.runOnce("EXPLAIN ANALYZE " + ranks + "true)").rows().getFirst())
+                .contains("may lie in several regions");
     }
 
     private void checkSmall(String query, long rowsMax) throws Exception {

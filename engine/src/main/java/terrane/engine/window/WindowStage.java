@@ -273,7 +273,7 @@ public final class WindowStage {
 
     private void checkRoom(long moreBytes) {
         if (sizeBytes() + moreBytes > PieceWorker.BYTES_MAX) {
-            throw PieceWorker.tooLarge("rows in the partitions of a window");
+            throw PieceWorker.tooLarge(Windows.PARTITION_ROWS);
         }
     }
 

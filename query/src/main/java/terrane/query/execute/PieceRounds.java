@@ -3,8 +3,10 @@ package terrane.query.execute;
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.scan.LastRowPiece;
+import terrane.core.scan.PieceRequest;
 import terrane.core.scan.PieceRequest.Shape;
 import terrane.core.scan.WindowBuckets;
+import terrane.core.scan.Windows;
 import terrane.duckdb.DuckSession;
 import terrane.query.execute.given.GivenQueries;
 import terrane.query.execute.given.PieceConstants;
@@ -24,6 +26,15 @@ final class PieceRounds implements GivenQueries {
     /// Pieces are counted up to each of these in turn, so that it takes no longer than the rows of
     /// the smallest. For the first two, a datanode fetches only the files that it needs.
     private static final List<Integer> COUNTS_MAX = List.of(1 << 12, 1 << 16, 1 << 18, 1 << 20);
+
+    /// Failures that all rows in the place of the first ones would not avoid.
+    private static final Set<String> NEEDS_OTHER_CUT =
+            Set.of(
+                    WindowBuckets.MANY,
+                    LastRowPiece.MANY,
+                    Windows.SEVERAL_REGIONS,
+                    Windows.SEVERAL_SERIES,
+                    PieceRequest.tooMany(Windows.PARTITION_ROWS));
 
     private final DuckSession session;
     private final RankRounds source;
@@ -180,10 +191,9 @@ final class PieceRounds implements GivenQueries {
                             && pieces.getFirst().hasTopOfFields()
                             && !unlimited.getFirst().request().isSelective();
             if (e.code() != ErrorCode.UNSUPPORTED
-                    || e.text().equals(WindowBuckets.MANY)
+                    || NEEDS_OTHER_CUT.contains(e.text())
                     || unlimited.equals(pieces)
-                    || isFutile
-                    || e.text().equals(LastRowPiece.MANY)) {
+                    || isFutile) {
                 throw e;
             }
             loadFirstOrAll(unlimited);

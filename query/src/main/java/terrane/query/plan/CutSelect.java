@@ -297,6 +297,16 @@ public record CutSelect(
             return with(new PieceRequest(some, request.filters(), new Shape.Filtered()), givens);
         }
 
+        /// A piece with the same partitions of windows, no functions, and one group.
+        public Piece withOnlyPartitions() {
+            var windows = request.windows().orElseThrow();
+            var bare = new Windows(windows.tagIds(), windows.filters(), List.of(), false);
+            var filters = request.filters().stream().filter(windows::keepsPartitions).toList();
+            var rows = withSomeTimes(ScanRequest.NO_LIMIT).request.rows();
+            var one = new Shape.Grouped(List.of(), Optional.empty(), List.of());
+            return with(new PieceRequest(rows, filters, one, Optional.of(bare)), givens);
+        }
+
         /// Itself, unless it asks for first rows.
         public Piece withAllRows() {
             return switch (request.shape()) {

@@ -5,6 +5,7 @@ import terrane.core.LeaderHint;
 import terrane.core.TerraneException;
 import terrane.core.cardinality.KeyNumbers;
 import terrane.core.scan.PieceRequest;
+import terrane.core.scan.Windows;
 import terrane.core.table.Column;
 import terrane.frontend.read.fanout.RegionStreams;
 import terrane.query.execute.Chunk;
@@ -75,6 +76,16 @@ public final class RegionPieces implements PieceSource.Parts {
         return new PieceSource() {
             @Override
             public Parts compute(List<CutSelect.Piece> pieces) throws InterruptedException {
+                var probes =
+                        pieces.stream()
+                                .filter(RegionPieces::needsProbe)
+                                .map(CutSelect.Piece::withOnlyPartitions)
+                                .toList();
+                if (!probes.isEmpty()) {
+                    try (var parts = new RegionPieces(leaders, probes, limits, client)) {
+                        parts.skipAll();
+                    }
+                }
                 return new RegionPieces(leaders, pieces, limits, client);
             }
 
@@ -83,6 +94,27 @@ public final class RegionPieces implements PieceSource.Parts {
                 return limits.takesPeriods();
             }
         };
+    }
+
+    /// Whether the regions should first report their partitions alone. That takes a tenth as long
+    /// as sorted windows, which would be in vain if two have the same.
+    private static boolean needsProbe(CutSelect.Piece piece) {
+        return !hasLabels(piece)
+                && maySplitPartitions(piece)
+                && piece.request()
+                        .windows()
+                        .filter(Windows::sorts)
+                        .filter(each ->
+                                !piece.table()
+                                        .keepsTogether(tag -> each.tagIds().contains(tag.id())))
+                        .isPresent();
+    }
+
+    private void skipAll() throws InterruptedException {
+        var part = next();
+        while (part.isPresent()) {
+            part = next();
+        }
     }
 
     private static boolean hasLabels(CutSelect.Piece piece) {
@@ -118,8 +150,8 @@ public final class RegionPieces implements PieceSource.Parts {
                 throw TerraneException.rejected(
                         ErrorCode.UNSUPPORTED,
                         hasLabels(pieces.get(piece))
-                                ? "a partition of a window may have several series"
-                                : "a partition of a window may lie in several regions");
+                                ? Windows.SEVERAL_SERIES
+                                : Windows.SEVERAL_REGIONS);
             }
         }
     }

@@ -1,5 +1,6 @@
 package terrane.query.sql.cut.text;
 
+import terrane.core.Quoting;
 import terrane.core.scan.RowExpr;
 import terrane.query.sql.cut.relation.Trees;
 import terrane.query.sql.tree.Expr;
@@ -89,8 +90,7 @@ public final class TextChoice {
         var sql = new StringBuilder("CASE");
         var texts = texts(this);
         for (int i = 0; i < texts.size(); i++) {
-            sql.append(
-                    " WHEN %s = %d THEN '%s'".formatted(rank, i, texts.get(i).replace("'", "''")));
+            sql.append(" WHEN %s = %d THEN %s".formatted(rank, i, Quoting.text(texts.get(i))));
         }
         return sql + " END";
     }
