@@ -15,13 +15,6 @@ import java.util.List;
 @ExtendWith(CaseCluster.Shared.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SortedWindowPropertyTest {
-    private static final String CREATE =
-            """
-            CREATE TABLE %s (dev STRING, site STRING, part INT, ts TIMESTAMP(%d) TIME INDEX,
-              v DOUBLE, z DOUBLE, n BIGINT, msg STRING, PRIMARY KEY (dev, site, part))
-            PARTITION ON COLUMNS (dev) (dev < 'd9', dev >= 'd9')
-            """;
-
     /// Takes a table, its numbers of devices and times, a version and a condition. A device has two
     /// series, and these have some times in common.
     private static final String INSERT =
@@ -206,7 +199,13 @@ class SortedWindowPropertyTest {
     }
 
     private void fill(String table, int digits, int devices, int times) throws Exception {
-        session.execute(CREATE.formatted(table, digits));
+        session.execute(
+                """
+                CREATE TABLE %s (dev STRING, site STRING, part INT, ts TIMESTAMP(%d) TIME INDEX,
+                  v DOUBLE, z DOUBLE, n BIGINT, msg STRING, PRIMARY KEY (dev, site, part))
+                PARTITION ON COLUMNS (dev) (dev < 'd9', dev >= 'd9')
+                """
+                        .formatted(table, digits));
         session.execute(INSERT.formatted(table, devices, times, 0, "r % 50 < 45"));
         session.execute("ADMIN flush_table('%s')".formatted(table));
         session.execute(INSERT.formatted(table, devices, times, 1, "r % 50 >= 44"));

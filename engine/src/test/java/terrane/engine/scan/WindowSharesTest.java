@@ -42,6 +42,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.function.Function;
@@ -223,7 +224,11 @@ class WindowSharesTest {
             }
             columns.put(Windows.columnId(i), results);
             lines.replaceAll((row, line) ->
-                    line + " " + results.get(row).map(Object::toString).orElse("null"));
+                    line
+                            + " "
+                            + Objects.requireNonNull(results.get(row))
+                                    .map(Object::toString)
+                                    .orElse("null"));
         }
         return List.copyOf(lines.values());
     }
