@@ -20,9 +20,9 @@ class ReleaseInterfacesE2E {
                 .filter(release -> release.format() < 8 || release.format() > 10);
     }
 
-    /// Level 19 has all their requests too.
+    /// Level 20 has all their requests too.
     private static boolean isRepeatedLater(Release release) {
-        return release.format() > 2 && release.format() < 19;
+        return release.format() > 2 && release.format() < 20;
     }
 
     static Stream<Release> releasesWithOwnRequests() {

@@ -33,7 +33,8 @@ public record Release(int format, String commit) {
                     new Release(16, "73b2dc34"),
                     new Release(17, "cdb3c7b2"),
                     new Release(18, "c4a94399"),
-                    new Release(19, "bbbfee93"));
+                    new Release(19, "bbbfee93"),
+                    new Release(20, "df2b7b52"));
 
     private static final Path ROOT = Path.of(System.getProperty("terrane.root", "../.."));
 
