@@ -6,9 +6,11 @@ import org.jspecify.annotations.Nullable;
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 
+import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /// Converts errors of DuckDB to Terrane's exceptions. DuckDB has no error codes, so this looks at
@@ -24,6 +26,10 @@ public enum DuckErrors {
     /// DuckDB's driver says only this if a query whose result is streamed fails before its first
     /// rows.
     private static final String NO_REASON = "Invalid result set";
+
+    /// How Arrow wraps an error that comes after the first rows.
+    private static final Pattern IN_RESULT =
+            Pattern.compile("CDataJniException\\{errno=-?\\d+, message=(.*)}", Pattern.DOTALL);
 
     /// An excerpt of the query, which is not the one that the user wrote.
     private static final Pattern EXCERPT = Pattern.compile("\\n+LINE \\d+:.*", Pattern.DOTALL);
@@ -97,6 +103,20 @@ public enum DuckErrors {
 
     private static TerraneException translated(String message, Exception cause) {
         return new TerraneException.Rejected(code(message), text(message), cause);
+    }
+
+    /// Whether the driver has dropped the reason why a streamed query failed.
+    public static boolean lacksReason(@Nullable Throwable failure) {
+        return failure instanceof SQLException
+                && String.valueOf(failure.getMessage()).endsWith(NO_REASON);
+    }
+
+    /// The error of DuckDB within a failure to read its result, if there is one.
+    static Optional<SQLException> ofResult(IOException failure) {
+        var matcher = IN_RESULT.matcher(String.valueOf(failure.getMessage()));
+        return matcher.find()
+                ? Optional.of(new SQLException(matcher.group(1), failure))
+                : Optional.empty();
     }
 
     public static boolean isOutOfMemory(@Nullable Throwable failure) {

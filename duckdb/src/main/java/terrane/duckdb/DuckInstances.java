@@ -87,7 +87,8 @@ record DuckInstances(
         }
     }
 
-    /// The order matters: the last statement refuses every later change.
+    /// The order matters: the last statement refuses every later change, but for that of
+    /// [DuckSession#streamingStatement].
     private static void sandbox(Connection root, List<Path> folders) throws SQLException {
         try (var statement = root.createStatement()) {
             if (!folders.isEmpty()) {
@@ -100,6 +101,10 @@ record DuckInstances(
                                                 ", ", "SET allowed_directories = [", "]")));
             }
             statement.execute("SET enable_external_access = false");
+            if (folders.isEmpty()) {
+                statement.execute(
+                        "SET allowed_configs = ['%s']".formatted(DuckDBDriver.JDBC_STREAM_RESULTS));
+            }
             statement.execute("SET lock_configuration = true");
         }
     }

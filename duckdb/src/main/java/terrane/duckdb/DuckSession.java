@@ -2,6 +2,7 @@ package terrane.duckdb;
 
 import org.apache.arrow.memory.BufferAllocator;
 import org.duckdb.DuckDBConnection;
+import org.duckdb.DuckDBDriver;
 import org.jspecify.annotations.Nullable;
 
 import terrane.core.ErrorCode;
@@ -54,6 +55,7 @@ public final class DuckSession implements AutoCloseable {
     private final AtomicBoolean isClosed = new AtomicBoolean();
     private volatile boolean isCancelled;
     private volatile boolean isSerial;
+    private volatile boolean isStreaming;
     private volatile @Nullable DuckDBConnection connection;
 
     /// @param timeLeft for a step that begins now
@@ -94,6 +96,7 @@ public final class DuckSession implements AutoCloseable {
         if (open != null) {
             keep(open);
             connection = null;
+            isStreaming = false;
         }
         return true;
     }
@@ -112,8 +115,36 @@ public final class DuckSession implements AutoCloseable {
         }
     }
 
+    /// Whether it has one thread and little memory.
+    public boolean isSerial() {
+        return isSerial;
+    }
+
     /// Within a step.
     public DuckDBConnection connection() throws SQLException {
+        var open = connect();
+        setStreaming(open, false);
+        return open;
+    }
+
+    /// Within a step: a statement of a frontend whose result is computed as it is read. That ends
+    /// with the next use of the [#connection].
+    Statement streamingStatement() throws SQLException {
+        var open = connect();
+        setStreaming(open, true);
+        return open.createStatement();
+    }
+
+    private void setStreaming(DuckDBConnection open, boolean isOn) throws SQLException {
+        if (isStreaming != isOn) {
+            try (var statement = open.createStatement()) {
+                statement.execute("SET SESSION " + DuckDBDriver.JDBC_STREAM_RESULTS + " = " + isOn);
+            }
+            isStreaming = isOn;
+        }
+    }
+
+    private DuckDBConnection connect() throws SQLException {
         var open = connection;
         if (open == null) {
             open = (isSerial ? instances.serial() : instances.parallel()).duplicate();
@@ -201,7 +232,7 @@ public final class DuckSession implements AutoCloseable {
                 if (isTaken.getAndSet(true)) {
                     throw new CancellationException("the query ended before this step began");
                 }
-                var _ = connection(); // first, so that a later cancel finds it
+                var _ = connect(); // first, so that a later cancel finds it
                 if (isCancelled) {
                     throw new SQLException("INTERRUPT Error: the query was cancelled");
                 }

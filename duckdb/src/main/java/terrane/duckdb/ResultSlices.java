@@ -84,12 +84,16 @@ public final class ResultSlices {
             if (!(e.getCause() instanceof OutOfMemoryException)) {
                 throw e;
             }
-            throw new TerraneException.Rejected(
-                    ErrorCode.TOO_LARGE,
-                    "the results of this and other queries have too many long values; select fewer"
-                            + " rows, or shorten the values with left()",
-                    e);
+            throw tooManyLongValues(e);
         }
+    }
+
+    static TerraneException tooManyLongValues(RuntimeException cause) {
+        return new TerraneException.Rejected(
+                ErrorCode.TOO_LARGE,
+                "the results of this and other queries have too many long values; select fewer"
+                        + " rows, or shorten the values with left()",
+                cause);
     }
 
     private static void checkRow(long bytes) {

@@ -312,24 +312,6 @@ class SortedWindowPropertyTest {
                 .contains("may lie in several regions");
     }
 
-    /// The frontend would hold the whole result.
-    @Test
-    void manyRowsWithWindowsAreSentOnlyForSmallResults() throws Exception {
-        session.execute(
-                """
-                CREATE TABLE large (dev INT PRIMARY KEY, ts TIMESTAMP TIME INDEX);
-                INSERT INTO large SELECT i % 20, i FROM range(2200000) r(i)
-                """);
-        String rows = "(SELECT dev, lag(ts) OVER (PARTITION BY dev ORDER BY ts) t FROM large)";
-
-        assertThat(
-                        session.rowsSent(
-                                "SELECT dev, bit_xor(hash(t)) FROM %s GROUP BY 1".formatted(rows)))
-                .isEqualTo(2_200_000);
-        assertThat(session.runOnce("EXPLAIN ANALYZE SELECT * FROM " + rows).rows().getFirst())
-                .contains("| DATANODE |");
-    }
-
     private void checkSmall(String query, long rowsMax) throws Exception {
         check(query, dice.pick(Dice.ZONES).getId());
         assertThat(session.rowsSent(query)).as("%s with %s", query, dice).isBetween(1L, rowsMax);

@@ -49,12 +49,11 @@ public final class CutExecutor {
             if (!source.isExact()) {
                 return false;
             }
-            // DuckDB computes the whole result before the sink gets a row.
+            var results =
+                    new Results(
+                            session, () -> relations.prepare(select.sql()), source::isExact, sink);
             return relations.run(
-                    select.sql(),
-                    rest ->
-                            session.withEnoughMemory(
-                                    _ -> Results.readIf(source::isExact, session, rest, sink)));
+                    select.sql(), rest -> session.withEnoughMemory(_ -> results.read(rest)));
         } catch (TerraneException.Rejected e) {
             if (source.isExact()) {
                 throw e;

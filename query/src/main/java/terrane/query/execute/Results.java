@@ -1,75 +1,89 @@
 package terrane.query.execute;
 
-import org.apache.arrow.vector.ipc.ArrowReader;
-import org.duckdb.DuckDBResultSet;
-
+import terrane.core.TerraneException;
+import terrane.duckdb.ComputedResult;
+import terrane.duckdb.DuckErrors;
 import terrane.duckdb.DuckSession;
-import terrane.duckdb.ResultSlices;
 import terrane.query.result.RowSink;
 
 import java.io.IOException;
-import java.sql.SQLException;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
 
-/// Runs a query and passes its rows on, in steps of a [DuckSession]: between two steps a slow
-/// client holds no thread of DuckDB.
+/// Computes the whole result of a query, and then passes its rows on, in steps of a [DuckSession]:
+/// between two steps a slow client holds no thread of DuckDB.
 final class Results {
-    private static final long BATCH_ROWS = 8_192;
 
-    private final ResultSlices slices;
-    private boolean isEnded;
+    /// What makes many rows of few, as DuckDB prints it.
+    private static final Pattern MULTIPLYING =
+            Pattern.compile("JOIN| , |RECURSIVE|(?:unnest|range|generate_series)\"?\\(");
 
-    /// How many rows the last step has passed on.
-    private long newRows;
-
-    private Results(ArrowReader reader) {
-        this.slices = new ResultSlices(reader);
+    /// Readies the relations of a query for a second run.
+    interface Rewind {
+        void run() throws InterruptedException;
     }
 
-    static void read(DuckSession session, String sql, RowSink sink) throws InterruptedException {
-        var _ = readIf(() -> true, session, sql, sink);
+    private final DuckSession session;
+    private final Rewind rewind;
+    private final BooleanSupplier isWanted;
+    private final RowSink sink;
+
+    /// @param isWanted is asked when a result is computed
+    Results(DuckSession session, Rewind rewind, BooleanSupplier isWanted, RowSink sink) {
+        this.session = session;
+        this.rewind = rewind;
+        this.isWanted = isWanted;
+        this.sink = sink;
     }
 
-    /// @param isWanted is asked when the result is computed
-    /// @return whether it was
-    static boolean readIf(BooleanSupplier isWanted, DuckSession session, String sql, RowSink sink)
-            throws InterruptedException {
-        var results = session.run(() -> open(isWanted, session, sql, sink)).orElse(null);
-        while (results != null && results.newRows > 0) {
-            sink.flush();
-            if (results.isEnded) {
-                break;
-            }
-            var _ = session.run(() -> results.readOn(sink));
+    /// @return whether the result was wanted
+    boolean read(String sql) throws InterruptedException {
+        // To begin streaming takes a tenth of a millisecond, which small statements are spared.
+        boolean isSmall = session.isSerial() && !MULTIPLYING.matcher(sql).find();
+        var result = isSmall ? buffered(sql) : streamed(sql);
+        if (result.isEmpty()) {
+            return false;
         }
-        return results != null;
+        sink.flush();
+        while (result.get().hasNext()) {
+            var _ = session.run(() -> passNext(result.get()));
+            sink.flush();
+        }
+        return true;
     }
 
-    private static Optional<Results> open(
-            BooleanSupplier isWanted, DuckSession session, String sql, RowSink sink)
-            throws SQLException, IOException {
-        var statement = session.keep(session.statement());
-        var result = session.keep(statement.executeQuery(sql).unwrap(DuckDBResultSet.class));
+    private Optional<ComputedResult> buffered(String sql) throws InterruptedException {
+        return session.run(() -> begin(ComputedResult.buffered(session, sql)));
+    }
+
+    private Optional<ComputedResult> streamed(String sql) throws InterruptedException {
+        try {
+            return session.run(() -> begin(ComputedResult.streamed(session, sql)));
+        } catch (TerraneException.Rejected e) {
+            if (!DuckErrors.lacksReason(e.getCause())) {
+                throw e;
+            }
+            rewind.run();
+            return buffered(sql);
+        }
+    }
+
+    /// A small result takes only this one step.
+    private Optional<ComputedResult> begin(ComputedResult result) throws IOException {
         if (!isWanted.getAsBoolean()) {
             result.close();
             return Optional.empty();
         }
-        var reader = (ArrowReader) result.arrowExportStream(session.allocator(), BATCH_ROWS);
-        sink.begin(session.keep(reader).getVectorSchemaRoot().getSchema());
-        return Optional.of(new Results(reader).readOn(sink));
+        sink.begin(result.schema());
+        var _ = passNext(result);
+        return Optional.of(result);
     }
 
-    /// A batch that is not full is mostly the last, so a small result takes only one step.
-    private Results readOn(RowSink sink) throws IOException {
-        newRows = 0;
-        do {
-            isEnded =
-                    !slices.next(rows -> {
-                        sink.add(rows);
-                        newRows += rows.getRowCount();
-                    });
-        } while (newRows < BATCH_ROWS && !isEnded && !slices.isWithinBatch());
-        return this;
+    private boolean passNext(ComputedResult result) throws IOException {
+        if (result.hasNext()) {
+            sink.add(result.next());
+        }
+        return true;
     }
 }

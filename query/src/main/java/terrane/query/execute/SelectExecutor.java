@@ -61,9 +61,10 @@ public final class SelectExecutor {
             throws InterruptedException {
         long deadline = database.clock().nanosAfter(atMost);
         try (var session = database.session(deadline)) {
-            var _ =
-                    load(session, plan, tables, source, virtual)
-                            .run(plan.sql(), sql -> Results.readIf(() -> true, session, sql, sink));
+            var relations = load(session, plan, tables, source, virtual);
+            var results =
+                    new Results(session, () -> relations.prepare(plan.sql()), () -> true, sink);
+            var _ = relations.run(plan.sql(), results::read);
         }
     }
 
@@ -81,7 +82,9 @@ public final class SelectExecutor {
         try (var session = database.session(deadline)) {
             session.run(() -> makeEmpty(session, plan) && bind(session, select));
             add(session, DistributedSelect.RESULTS, results);
-            Results.read(session, select.frontendSql().orElseThrow(), sink);
+            var _ =
+                    new Results(session, () -> {}, () -> true, sink)
+                            .read(select.frontendSql().orElseThrow());
         }
     }
 

@@ -21,14 +21,13 @@ import java.util.stream.Stream;
 ///
 /// @param sql what is left for DuckDB, over the relations of the pieces
 /// @param shared results that are computed once, for several readers
-/// @param holdsRows whether DuckDB may hold about all rows of the pieces, for a window or as the
-///   result
+/// @param leavesWindows whether DuckDB computes one
 public record CutSelect(
         String sql,
         List<Piece> pieces,
         List<Shared> shared,
         Optional<Guess> guess,
-        boolean holdsRows) {
+        boolean leavesWindows) {
     /// See [#partName].
     public static final String PART_PREFIX = "__partial_";
 
@@ -45,7 +44,7 @@ public record CutSelect(
                         .map(each -> new Shared(each.relation(), each.query().at(time)))
                         .toList(),
                 guess.map(each -> each.at(time)),
-                holdsRows);
+                leavesWindows);
     }
 
     public boolean hasWindows() {
@@ -169,7 +168,7 @@ public record CutSelect(
                 pieces.stream()
                         .map(piece -> piece.request().hasTopOfSpans() ? piece.withAllRows() : piece)
                         .toList();
-        return new CutSelect(sql, others, shared, guess, holdsRows);
+        return new CutSelect(sql, others, shared, guess, leavesWindows);
     }
 
     /// Whether no piece has more than so many first rows of a region or of a group.
@@ -202,11 +201,11 @@ public record CutSelect(
     /// Fails if the first try does.
     public CutSelect withoutSecondTry() {
         var only = guess.map(old -> new Guess(old.relation(), old.shape(), old.check(), false));
-        return new CutSelect(sql, pieces, shared, only, holdsRows);
+        return new CutSelect(sql, pieces, shared, only, leavesWindows);
     }
 
     public CutSelect withoutFirstTry() {
-        return new CutSelect(sql, pieces, shared, Optional.empty(), holdsRows);
+        return new CutSelect(sql, pieces, shared, Optional.empty(), leavesWindows);
     }
 
     /// Whether a scan is narrowed by other relations, which no other method does.

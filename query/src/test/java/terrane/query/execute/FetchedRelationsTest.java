@@ -20,6 +20,7 @@ import terrane.core.TerraneException;
 import terrane.core.time.SystemClock;
 import terrane.duckdb.DuckDatabase;
 import terrane.duckdb.DuckSession;
+import terrane.query.result.CollectedRows;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -91,6 +92,22 @@ class FetchedRelationsTest {
             assertThat(query.value("SELECT n FROM temp.main.r LIMIT 1 OFFSET 1000007"))
                     .isEqualTo("1000007");
             assertThat(folder).isEmptyDirectory();
+        }
+    }
+
+    @Test
+    void aFailureAtTheEndOfAStreamHasItsReason() throws Exception {
+        String sql = "SELECT sum(if(n = 1099999, 'x', '1')::INT) FROM temp.main.r";
+        try (var query = new Query(MANY)) {
+            var results =
+                    new Results(
+                            query.session,
+                            () -> query.relations.prepare(sql),
+                            () -> true,
+                            new CollectedRows());
+
+            assertThatThrownBy(() -> query.relations.run(sql, results::read))
+                    .hasMessageStartingWith("Could not convert string 'x'");
         }
     }
 

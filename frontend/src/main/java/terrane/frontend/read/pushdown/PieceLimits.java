@@ -50,7 +50,7 @@ public record PieceLimits(
         // values of a tag.
         return new PieceLimits(
                 select.isNarrowedLate() || select.hasWindows() ? NARROWED_ROWS_MAX : ROWS_MAX,
-                select.holdsRows(),
+                select.leavesWindows(),
                 hasOneReader || select.pieces().size() > 1,
                 false,
                 false,

@@ -10,7 +10,6 @@ import terrane.query.sql.analyze.Binder;
 import terrane.query.sql.cut.join.JoinFilter;
 import terrane.query.sql.cut.relation.CommonTables;
 import terrane.query.sql.cut.relation.FlatRelation;
-import terrane.query.sql.cut.relation.HeldRows;
 import terrane.query.sql.cut.relation.RemainingNames;
 import terrane.query.sql.cut.relation.Trees;
 import terrane.query.sql.tree.Expr;
@@ -107,16 +106,17 @@ final class CutParts {
         if (found.size() == 1 && hasWideFirstRows(found.getFirst().cut())) {
             sortAll(root, binder);
         }
-        var tags =
-                pieces.stream().flatMap(piece -> piece.table().schema().tags().stream()).toList();
-        boolean holdsRows =
-                HeldRows.areMany(
-                        root,
-                        name -> tags.stream().anyMatch(tag -> tag.name().equalsIgnoreCase(name)),
-                        functions);
+        boolean leavesWindows =
+                QueryNode.within(root.node()).stream()
+                        .flatMap(query -> Trees.results(query).stream())
+                        .anyMatch(result -> result.has(Expr.Kind.WINDOW));
         String rest = printer.apply(root).sql();
         return new CutSelect(
-                rest, pieces.stream().map(remaining::narrow).toList(), results, guess, holdsRows);
+                rest,
+                pieces.stream().map(remaining::narrow).toList(),
+                results,
+                guess,
+                leavesWindows);
     }
 
     private static boolean hasWideFirstRows(Cut cut) {
