@@ -13,7 +13,6 @@ import terrane.core.table.IntegerRange;
 import terrane.core.table.TableSchema;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -45,59 +44,6 @@ public final class RowBatchCodec {
     public static byte[] encodeTruncate(TableSchema schema) {
         var time = schema.timeIndex();
         return new PackedBatchWriter().truncate(schema.version(), time.id(), time.type());
-    }
-
-    /// Encodes some rows of a batch again, whatever has become of its table's columns.
-    ///
-    /// @param keys see [#decodeKeys]
-    /// @param rows ascending
-    public static byte[] encodeSome(PackedBatch batch, RowBatch keys, int[] rows) {
-        var some = RowBatchSplitter.select(keys, rows);
-        var tags =
-                some.columns().stream()
-                        .filter(column -> column.columnId() != batch.timeId())
-                        .toList();
-        var out =
-                writeKeys(
-                        some,
-                        tags,
-                        (Longs) some.column(batch.timeId()).orElseThrow(),
-                        batch.isDelete());
-        int[] places = new RowSelection(rows, rows.length).places(batch.rowCount());
-        var fields = batch.fields();
-        out.fields(fields.size());
-        for (var field : fields) {
-            var values = field(batch, field.withoutNulls());
-            var chosen =
-                    field.validity()
-                            .map(bits ->
-                                    RowSelection.ofValues(
-                                            Validity.rows(bits, batch.rowCount()),
-                                            field.storedCount(),
-                                            places,
-                                            rows.length))
-                            .orElseGet(() ->
-                                    new RowSelection.OfField(
-                                            new RowSelection(rows, rows.length), Optional.empty()));
-            writeSome(out, values, chosen);
-        }
-        return out.finish();
-    }
-
-    /// @param values without nulls
-    private static void writeSome(
-            PackedBatchWriter out, ColumnValues values, RowSelection.OfField chosen) {
-        int id = values.columnId();
-        var type = values.type();
-        int count = chosen.values().count();
-        switch (RowBatchSplitter.select(values, Arrays.copyOf(chosen.values().rows(), count))) {
-            case Longs longs -> out.presentLongs(id, type, chosen.validity(), longs.values());
-            case Doubles doubles ->
-                    out.presentDoubles(id, type, chosen.validity(), doubles.values(), count);
-            case Bytes bytes ->
-                    out.presentTexts(
-                            id, type, chosen.validity(), bytes.dictionary(), bytes.codes());
-        }
     }
 
     private static byte[] encode(RowBatch batch, TableSchema schema, boolean delete) {
@@ -132,7 +78,7 @@ public final class RowBatchCodec {
         return out.finish();
     }
 
-    private static PackedBatchWriter writeKeys(
+    static PackedBatchWriter writeKeys(
             RowBatch batch, List<ColumnValues> tags, Longs times, boolean delete) {
         var series = Series.of(tags, batch.rowCount());
         var out = new PackedBatchWriter(expectedBytes(batch, series));

@@ -113,6 +113,7 @@ public final class ShareFilter {
         }
         return Optional.of(
                 PackedBatch.read(
-                        RowBatchCodec.encodeSome(batch, RowBatchCodec.decodeKeys(batch), rows)));
+                        new PackedBatchCutter(batch, RowBatchCodec.decodeKeys(batch))
+                                .encode(rows)));
     }
 }

@@ -71,7 +71,7 @@ class WideBatchTest {
             int[] rows =
                     random.ints(1L + (long) round * round, 0, ROWS).sorted().distinct().toArray();
 
-            assertThat(RowBatchCodec.encodeSome(packed, RowBatchCodec.decodeKeys(packed), rows))
+            assertThat(new PackedBatchCutter(packed, RowBatchCodec.decodeKeys(packed)).encode(rows))
                     .isEqualTo(RowBatchCodec.encode(RowBatchSplitter.select(batch, rows), SCHEMA));
         }
     }

@@ -3,13 +3,16 @@ package terrane.frontend.write;
 import org.jspecify.annotations.Nullable;
 
 import terrane.core.ErrorCode;
+import terrane.core.RegionId;
 import terrane.core.TerraneException;
 import terrane.core.rows.PackedBatch;
+import terrane.core.rows.PackedBatchCutter;
 import terrane.core.rows.RegionBatch;
 import terrane.core.rows.RowBatch;
 import terrane.core.rows.RowBatchCodec;
 import terrane.core.table.Table;
 import terrane.core.wal.InheritedKeys;
+import terrane.frontend.write.Inserter.KeyedBatch;
 import terrane.frontend.write.RegionBatchSender.Replaced;
 import terrane.frontend.write.WriteResult.Acknowledged;
 
@@ -80,7 +83,7 @@ final class BatchRerouter {
                     ErrorCode.REGION_NOT_FOUND, "region %s was split or merged", batch.region());
         }
         cause.ifPresent(replaced -> note(replaced, (BitSet) pending.clone()));
-        while (!pending.isEmpty()) {
+        for (boolean isFirst = cause.isEmpty(); !pending.isEmpty(); isFirst = false) {
             var table =
                     dependencies
                             .cache()
@@ -91,7 +94,8 @@ final class BatchRerouter {
                                                     ErrorCode.TABLE_NOT_FOUND,
                                                     "table '%s' does not exist any more",
                                                     batch.table())));
-            sendRound(cut(table));
+            var pieces = cut(table);
+            note(pieces, isFirst ? sendBundled(pieces) : Inserter.atOnce(pieces, this::send));
         }
         return acknowledged;
     }
@@ -111,29 +115,42 @@ final class BatchRerouter {
         var byPlace = new TreeMap<Integer, BitSet>();
         pending.stream()
                 .forEach(row -> byPlace.computeIfAbsent(places[row], _ -> new BitSet()).set(row));
+        var first = byPlace.firstEntry();
+        if (first.getValue().cardinality() == rows.rowCount()) {
+            return List.of(piece(table.regionAt(first.getKey()), first.getValue(), batch.bytes()));
+        }
+        var cutter = new PackedBatchCutter(packed, rows);
         var pieces = new ArrayList<Piece>();
         byPlace.forEach((place, own) ->
                 pieces.add(
-                        new Piece(
-                                new RegionBatch(
-                                        table.regionAt(place),
-                                        batch.table(),
-                                        batch.number(),
-                                        own.cardinality(),
-                                        batch.schemaVersion(),
-                                        encode(own)),
-                                own)));
+                        piece(table.regionAt(place), own, cutter.encode(own.stream().toArray()))));
         return pieces;
     }
 
-    private byte[] encode(BitSet some) {
-        return some.cardinality() == rows.rowCount()
-                ? batch.bytes()
-                : RowBatchCodec.encodeSome(packed, rows, some.stream().toArray());
+    private Piece piece(RegionId region, BitSet own, byte[] bytes) {
+        return new Piece(
+                new RegionBatch(
+                        region,
+                        batch.table(),
+                        batch.number(),
+                        own.cardinality(),
+                        batch.schemaVersion(),
+                        bytes),
+                own);
     }
 
-    private void sendRound(List<Piece> pieces) throws InterruptedException {
-        var outcomes = Inserter.atOnce(pieces, this::send);
+    /// Only for pieces without earlier attempts, which a [WriteBundle] does not name.
+    private List<Outcome> sendBundled(List<Piece> pieces) throws InterruptedException {
+        return WriteBundle.sendAll(
+                pieces.stream().map(piece -> List.of(new KeyedBatch(piece.batch(), keys))).toList(),
+                dependencies,
+                deadlineNanos,
+                place -> send(pieces.get(place)),
+                (_, sender) -> outcome(sender, List.of()));
+    }
+
+    /// Ends a round.
+    private void note(List<Piece> pieces, List<Outcome> outcomes) {
         TerraneException failure = null;
         for (int i = 0; i < pieces.size(); i++) {
             var outcome = outcomes.get(i);
@@ -172,6 +189,15 @@ final class BatchRerouter {
                         ? traffic.sent.reserve(
                                 piece.batch().bytes().length, clock, clock.until(deadlineNanos))
                         : null) {
+            return outcome(sender, earlier);
+        } catch (TerraneException e) {
+            return new Outcome(null, null, e);
+        }
+    }
+
+    private Outcome outcome(RegionBatchSender sender, List<InheritedKeys.Attempt> earlier)
+            throws InterruptedException {
+        try {
             return new Outcome(sender.sendPiece(earlier, beganNanos), null, null);
         } catch (Replaced e) {
             return new Outcome(null, e, null);

@@ -18,7 +18,6 @@ import terrane.frontend.write.PartialWriteReport.RegionReport;
 import terrane.frontend.write.series.Numbering;
 
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -328,42 +327,24 @@ public final class Inserter {
         sentNanos = dependencies.clock().nanos();
         var regions = new ArrayList<List<KeyedBatch>>(given.size());
         given.forEach(batches -> regions.add(placed(batches)));
-        var bundles = WriteBundle.of(regions, dependencies);
-        return bundles.isEmpty()
-                ? atOnce(regions, batches -> send(batches, deadline))
-                : sendBundled(regions, bundles, deadline);
+        return WriteBundle.sendAll(
+                regions,
+                dependencies,
+                deadline,
+                place -> send(regions.get(place), deadline),
+                (place, sender) -> finish(regions.get(place).getFirst().batch(), sender));
     }
 
-    private interface Task {
-        void run() throws InterruptedException;
-    }
-
-    private List<RegionReport> sendBundled(
-            List<List<KeyedBatch>> regions, List<WriteBundle> bundles, long deadline)
+    private static RegionReport finish(RegionBatch batch, RegionBatchSender sender)
             throws InterruptedException {
-        var reports = new RegionReport[regions.size()];
-        Sending<Integer, RegionReport> alone =
-                place -> reports[place] = send(regions.get(place), deadline);
-        var tasks = new ArrayList<Task>();
-        var bundled = new BitSet();
-        for (var bundle : bundles) {
-            bundle.places().forEach(bundled::set);
-            tasks.add(() -> {
-                if (!bundle.trySend(reports, deadline)) {
-                    var _ = atOnce(bundle.places(), alone);
-                }
-            });
+        var report = new RegionReport(batch.region(), batch.table(), batch.rowCount());
+        try {
+            report.trying(batch.rowCount());
+            report.written(batch.rowCount(), sender.send());
+        } catch (TerraneException e) {
+            report.failed(e);
         }
-        bundled.flip(0, regions.size());
-        bundled.stream().forEach(place -> tasks.add(() -> alone.send(place)));
-        var _ =
-                atOnce(
-                        tasks,
-                        task -> {
-                            task.run();
-                            return true;
-                        });
-        return List.of(reports);
+        return report;
     }
 
     /// Sends something to one region.

@@ -300,10 +300,12 @@ final class RegionBatchSender {
     Acknowledged sendPiece(List<InheritedKeys.Attempt> earlier, long began)
             throws InterruptedException, Replaced {
         earlierAttempts = earlier;
-        var sent = traffic.gaps.sent(began);
+        var first = bundled;
+        var sent = first == null ? traffic.gaps.sent(began) : first.sent();
         List<Acknowledged> acknowledged = List.of();
         try {
-            acknowledged = List.of(new Acknowledged(batch.region(), repeatUntilWritten()));
+            var epoch = first != null && isWrittenInBundle ? first.epoch() : repeatUntilWritten();
+            acknowledged = List.of(new Acknowledged(batch.region(), epoch));
             return acknowledged.getFirst();
         } finally {
             measure(sent, acknowledged);

@@ -8,7 +8,6 @@ import terrane.core.TerraneException;
 import terrane.core.rows.RegionBatch;
 import terrane.frontend.catalog.RegionLeader;
 import terrane.frontend.write.Inserter.KeyedBatch;
-import terrane.frontend.write.PartialWriteReport.RegionReport;
 import terrane.frontend.write.series.Numbering;
 import terrane.wire.message.RegionRequest;
 import terrane.wire.message.RegionRequest.Write;
@@ -16,10 +15,13 @@ import terrane.wire.message.RegionRequest.WriteAll;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.stream.IntStream;
 
 /// Sends the batches of one request whose regions have the same leader in one message. That is only
 /// their first attempt: each that fails goes on alone, under its key. Used once, by one thread.
@@ -41,20 +43,70 @@ final class WriteBundle {
     /// @param place of its region in the request
     private record Member(int place, KeyedBatch keyed, RegionLeader route) {}
 
-    private record Begun(int place, RegionBatch batch, RegionBatchSender sender) {}
+    private record Begun(int place, RegionBatchSender sender) {}
+
+    /// Goes on with a batch after its first attempt.
+    interface Finishing<R> {
+        R finish(int place, RegionBatchSender sender) throws InterruptedException;
+    }
+
+    private interface Task {
+        void run() throws InterruptedException;
+    }
 
     private WriteBundle(RegionBatchSender.Dependencies dependencies, Address leader) {
         this.dependencies = dependencies;
         this.leader = leader;
     }
 
+    /// Sends to all regions at the same time, and blocks until each has ended.
+    ///
+    /// @param alone sends the batches of a region that is in no bundle, by its place
+    /// @return what became of each region
+    static <R> List<R> sendAll(
+            List<List<KeyedBatch>> regions,
+            RegionBatchSender.Dependencies dependencies,
+            long deadlineNanos,
+            Inserter.Sending<Integer, R> alone,
+            Finishing<R> finishing)
+            throws InterruptedException {
+        if (regions.size() == 1) {
+            return List.of(alone.send(0));
+        }
+        var results = new AtomicReferenceArray<R>(regions.size());
+        Inserter.Sending<Integer, Boolean> sendAlone =
+                place -> results.compareAndSet(place, null, alone.send(place));
+        Finishing<Boolean> finish =
+                (place, sender) ->
+                        results.compareAndSet(place, null, finishing.finish(place, sender));
+        var tasks = new ArrayList<Task>();
+        var bundled = new BitSet();
+        for (var bundle : of(regions, dependencies)) {
+            bundle.places().forEach(bundled::set);
+            tasks.add(() -> {
+                if (!bundle.trySend(finish, deadlineNanos)) {
+                    var _ = Inserter.atOnce(bundle.places(), sendAlone);
+                }
+            });
+        }
+        bundled.flip(0, regions.size());
+        bundled.stream().forEach(place -> tasks.add(() -> sendAlone.send(place)));
+        var _ =
+                Inserter.atOnce(
+                        tasks,
+                        task -> {
+                            task.run();
+                            return true;
+                        });
+        return IntStream.range(0, regions.size()).mapToObj(results::get).toList();
+    }
+
     /// Finds the regions of a request that can share a message.
     ///
     /// @return bundles of at least two regions
-    static List<WriteBundle> of(
+    private static List<WriteBundle> of(
             List<List<KeyedBatch>> regions, RegionBatchSender.Dependencies dependencies) {
-        if (regions.size() < 2
-                || !dependencies.cache().level().isKnownToHave(FormatLevel.BATCHES)) {
+        if (!dependencies.cache().level().isKnownToHave(FormatLevel.BATCHES)) {
             return List.of();
         }
         var all = new ArrayList<WriteBundle>();
@@ -91,6 +143,7 @@ final class WriteBundle {
                 || batch.rowCount() == 0
                 || (regionCount < SMALL_BATCHES_MIN
                         && !batches.getFirst().hasNumbering()
+                        && !batches.getFirst().keys().ofClient()
                         && WriteCoalescer.isSmall(batch))
                 || (lacksOffset(batch.region(), dependencies)
                         && !dependencies.cache().level().isKnownToHave(FormatLevel.BUNDLES))) {
@@ -126,7 +179,7 @@ final class WriteBundle {
             bundle.hasNumbering = true;
             bundle.call(
                     List.of(write.get()),
-                    List.of(new Begun(0, batch, sender)),
+                    List.of(new Begun(0, sender)),
                     dependencies.clock().until(deadlineNanos));
         }
     }
@@ -141,22 +194,22 @@ final class WriteBundle {
     }
 
     /// The places of its regions in the request.
-    List<Integer> places() {
+    private List<Integer> places() {
         return members.stream().map(Member::place).toList();
     }
 
     /// Blocks until each batch is written or has failed.
     ///
-    /// @param reports gets those of the regions at their places
     /// @return false, without having sent anything, if a region has no room for its batch now
-    boolean trySend(RegionReport[] reports, long deadlineNanos) throws InterruptedException {
+    private boolean trySend(Finishing<?> finishing, long deadlineNanos)
+            throws InterruptedException {
         var reservations = new ArrayList<MemoryLimiter.Reservation>();
         try {
             if (dependencies.clock().passed(deadlineNanos) || !reserve(reservations)) {
                 return false;
             }
             askForOffsets(deadlineNanos);
-            send(reports, deadlineNanos);
+            send(finishing, deadlineNanos);
             return true;
         } finally {
             reservations.forEach(MemoryLimiter.Reservation::close);
@@ -211,7 +264,7 @@ final class WriteBundle {
         return Collections.min(List.of(left, RegionBatchSender.ATTEMPT_TIMEOUT));
     }
 
-    private void send(RegionReport[] reports, long deadlineNanos) throws InterruptedException {
+    private void send(Finishing<?> finishing, long deadlineNanos) throws InterruptedException {
         var sent = new ArrayList<Begun>();
         var writes = new ArrayList<Write>();
         var unwritten = new ArrayList<Begun>();
@@ -222,20 +275,22 @@ final class WriteBundle {
                     new RegionBatchSender(dependencies, member.keyed(), traffic, deadlineNanos);
             var write = sender.beginInBundle(member.route());
             write.ifPresent(writes::add);
-            (write.isPresent() ? sent : unwritten).add(new Begun(member.place(), batch, sender));
+            (write.isPresent() ? sent : unwritten).add(new Begun(member.place(), sender));
         }
         if (!writes.isEmpty()) {
             call(writes, sent, dependencies.clock().until(deadlineNanos));
         }
         for (var each : sent) {
             if (each.sender().isWrittenInBundle()) {
-                reports[each.place()] = finish(each);
+                var _ = finishing.finish(each.place(), each.sender());
             } else {
                 unwritten.add(each);
             }
         }
         if (!unwritten.isEmpty()) {
-            var _ = Inserter.atOnce(unwritten, each -> reports[each.place()] = finish(each));
+            var _ =
+                    Inserter.atOnce(
+                            unwritten, each -> finishing.finish(each.place(), each.sender()));
         }
     }
 
@@ -264,17 +319,5 @@ final class WriteBundle {
             sent.forEach(each -> each.sender().abandonBundle());
             throw e;
         }
-    }
-
-    private static RegionReport finish(Begun begun) throws InterruptedException {
-        var batch = begun.batch();
-        var report = new RegionReport(batch.region(), batch.table(), batch.rowCount());
-        try {
-            report.trying(batch.rowCount());
-            report.written(batch.rowCount(), begun.sender().send());
-        } catch (TerraneException e) {
-            report.failed(e);
-        }
-        return report;
     }
 }

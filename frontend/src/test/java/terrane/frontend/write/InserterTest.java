@@ -187,6 +187,25 @@ class InserterTest {
     }
 
     @Test
+    void aClientsKeyTakesOneMessageAndIsRepeatedWithIt() throws InterruptedException {
+        var writer = writerOfBundles();
+        var own = IdempotencyKeyFactory.ofClient("batch 17", 0);
+        cluster.next(request -> {
+            cluster.append(request);
+            throw FakeCluster.lost();
+        });
+        cluster.lead(FakeCluster.hint(second, 2, 2), false);
+
+        assertThat(writer.write(rows("b", "y"), own).rows()).isEqualTo(2);
+
+        assertThat(cluster.bundles()).containsExactly(2);
+        for (var region : List.of(first, second)) {
+            assertThat(cluster.log(region)).hasSize(2);
+            assertThat(cluster.log(region).getLast().request().key()).contains(own.part(0));
+        }
+    }
+
+    @Test
     void aBundledWriteFollowsItsRegion() throws InterruptedException {
         var writer = writerOfBundles();
         cluster.lead(FakeCluster.hint(second, 2, 2), false);
