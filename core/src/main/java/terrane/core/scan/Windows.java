@@ -31,13 +31,6 @@ public record Windows(
     public static final List<Integer> SERIES_TAGS =
             List.of(MetricTables.DATA_ID_COLUMN, MetricTables.LABELS_COLUMN);
 
-    /// Why a statement ends whose regions have reported a partition twice.
-    public static final String SEVERAL_REGIONS =
-            "a partition of a window may lie in several regions";
-
-    /// The same for windows with labels.
-    public static final String SEVERAL_SERIES = "a partition of a window may have several series";
-
     /// For [PieceRequest#tooMany].
     public static final String PARTITION_ROWS = "rows in the partitions of a window";
 

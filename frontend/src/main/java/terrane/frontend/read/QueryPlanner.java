@@ -15,12 +15,14 @@ import terrane.frontend.catalog.CatalogCache;
 import terrane.frontend.catalog.RegionPruner;
 import terrane.frontend.read.QueryPlan.Method;
 import terrane.frontend.read.pushdown.PieceLimits;
+import terrane.frontend.read.pushdown.PieceLimits.Limit;
 import terrane.frontend.session.ReadableTables;
 import terrane.frontend.session.Session;
 import terrane.query.plan.AggregateQuery;
 import terrane.query.plan.CutSelect;
 import terrane.query.plan.KeysetSearch;
 import terrane.query.plan.ParsedQuery;
+import terrane.query.plan.PieceRefusal;
 import terrane.query.plan.RowQuery;
 import terrane.query.plan.SelectPlan;
 import terrane.query.sql.AnalyzedSelect;
@@ -304,7 +306,7 @@ public final class QueryPlanner {
             return remote.get();
         }
         // The datanodes cannot run it after all, so the pieces now have no limit.
-        if (excluded.remove(Method.PUSHDOWN, PieceLimits.EXCEEDED)) {
+        if (excluded.remove(Method.PUSHDOWN, PieceRefusal.MANY_ROWS.text())) {
             var unlimited = pushdown(written, excluded, ability);
             return unlimited.isPresent() ? unlimited.get() : new QueryPlan.OnFrontend(plan);
         }
@@ -395,7 +397,7 @@ public final class QueryPlanner {
         return failed instanceof QueryPlan.Pushdown(var cut, _, _)
                 && (cut.hasWindows() || cut.hasRanks())
                 && canContinue(Method.PUSHDOWN, e)
-                && !e.text().equals(PieceLimits.EXCEEDED);
+                && PieceRefusal.of(e) != PieceRefusal.MANY_ROWS;
     }
 
     private static boolean isBeyondScan(TerraneException e) {
@@ -513,13 +515,13 @@ public final class QueryPlanner {
                         ? PieceLimits.NONE
                         : PieceLimits.of(
                                 cut.get(), byReaders(regions).size() <= 1, select.hasOneMention());
-        if (ability.isFirstCut()) {
-            limits = limits.ofFirstCut(!cut.get().hasNearestRows(), mayHaveBuckets(cut.get()));
-        }
         boolean takesPeriods =
                 cut.get().takesPeriods() && cache.level().hasIfAvailable(FormatLevel.PERIODS);
-        return Optional.of(
-                new QueryPlan.Pushdown(cut.get(), leaders, limits.withPeriods(takesPeriods)));
+        limits =
+                limits.with(Limit.LAST_ROWS, ability.isFirstCut() && !cut.get().hasNearestRows())
+                        .with(Limit.BUCKETS, ability.isFirstCut() && mayHaveBuckets(cut.get()))
+                        .withPeriods(takesPeriods);
+        return Optional.of(new QueryPlan.Pushdown(cut.get(), leaders, limits));
     }
 
     private boolean mayHaveBuckets(CutSelect cut) throws InterruptedException {

@@ -2,16 +2,13 @@ package terrane.query.execute;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
-import terrane.core.scan.LastRowPiece;
-import terrane.core.scan.PieceRequest;
 import terrane.core.scan.PieceRequest.Shape;
-import terrane.core.scan.WindowBuckets;
-import terrane.core.scan.Windows;
 import terrane.duckdb.DuckSession;
 import terrane.query.execute.given.GivenQueries;
 import terrane.query.execute.given.PieceConstants;
 import terrane.query.plan.CutSelect;
 import terrane.query.plan.CutSelect.Piece;
+import terrane.query.plan.PieceRefusal;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -28,13 +25,13 @@ final class PieceRounds implements GivenQueries {
     private static final List<Integer> COUNTS_MAX = List.of(1 << 12, 1 << 16, 1 << 18, 1 << 20);
 
     /// Failures that all rows in the place of the first ones would not avoid.
-    private static final Set<String> NEEDS_OTHER_CUT =
+    private static final Set<PieceRefusal> NEEDS_OTHER_CUT =
             Set.of(
-                    WindowBuckets.MANY,
-                    LastRowPiece.MANY,
-                    Windows.SEVERAL_REGIONS,
-                    Windows.SEVERAL_SERIES,
-                    PieceRequest.tooMany(Windows.PARTITION_ROWS));
+                    PieceRefusal.MANY_BUCKETS,
+                    PieceRefusal.MANY_LAST_ROWS,
+                    PieceRefusal.SEVERAL_REGIONS,
+                    PieceRefusal.SEVERAL_SERIES,
+                    PieceRefusal.LARGE_PARTITIONS);
 
     private final DuckSession session;
     private final RankRounds source;
@@ -191,7 +188,7 @@ final class PieceRounds implements GivenQueries {
                             && pieces.getFirst().hasTopOfFields()
                             && !unlimited.getFirst().request().isSelective();
             if (e.code() != ErrorCode.UNSUPPORTED
-                    || NEEDS_OTHER_CUT.contains(e.text())
+                    || NEEDS_OTHER_CUT.contains(PieceRefusal.of(e))
                     || unlimited.equals(pieces)
                     || isFutile) {
                 throw e;

@@ -368,10 +368,6 @@ public record CutSelect(
         ///
         /// @param scale as that of a [Scalar]
         record Lookup(List<Key> keys, OptionalInt scale) implements Meaning {
-            /// The text of a refusal, after which the statement is cut without lookups.
-            public static final String UNFIT =
-                    "a joined relation has too many keys for a lookup, or two values for one";
-
             /// @param scale as that of a [Scalar]; empty for a text
             public record Key(RowExpr own, OptionalInt scale) {}
         }

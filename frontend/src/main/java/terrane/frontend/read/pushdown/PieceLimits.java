@@ -1,36 +1,36 @@
 package terrane.frontend.read.pushdown;
 
-import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.scan.LastRowPiece;
 import terrane.core.scan.PieceRequest;
 import terrane.core.scan.PieceRequest.Shape;
 import terrane.core.scan.ScanRequest;
 import terrane.query.plan.CutSelect;
+import terrane.query.plan.PieceRefusal;
+
+import java.util.EnumSet;
+import java.util.Set;
 
 /// Says when a piece is so large that the datanodes should run the statement in DuckDB instead. If
 /// they cannot, there is no limit: the last method would fetch even more.
 ///
 /// @param rowsMax filtered rows of one piece in one region
-/// @param limitsWindows whether that holds for pieces with windows too. To send their rows takes
-///   half as long as DuckDB needs for a window
-/// @param limitsGroups whether regions are asked to give up at many small groups of series
-/// @param limitsLastRows see [LastRowPiece#FEW]
-/// @param limitsBuckets see [PieceRequest#mayBeCutAgain]
 /// @param takesPeriods see [terrane.core.FormatLevel#PERIODS]
-public record PieceLimits(
-        long rowsMax,
-        boolean limitsWindows,
-        boolean limitsGroups,
-        boolean limitsLastRows,
-        boolean limitsBuckets,
-        boolean takesPeriods) {
-    public static final PieceLimits NONE =
-            new PieceLimits(Long.MAX_VALUE, false, false, false, false, false);
+public record PieceLimits(long rowsMax, Set<Limit> limits, boolean takesPeriods) {
 
-    /// Why a query ends at [#rowsMax].
-    public static final String EXCEEDED =
-            "a piece has so many rows that DuckDB is faster on the datanodes";
+    public enum Limit {
+        /// The most rows hold for pieces with windows too. To send their rows takes half as long as
+        /// DuckDB needs for a window.
+        WINDOW_ROWS,
+        /// Regions give up at many small groups of series.
+        GROUPS,
+        /// See [LastRowPiece#FEW].
+        LAST_ROWS,
+        /// See [PieceRequest#mayBeCutAgain].
+        BUCKETS
+    }
+
+    public static final PieceLimits NONE = new PieceLimits(Long.MAX_VALUE, Set.of(), false);
 
     /// From about so many rows on, DuckDB reads a region faster than the frontend gets them.
     private static final int ROWS_MAX = 1 << 18;
@@ -48,41 +48,38 @@ public record PieceLimits(
         }
         // Several datanodes cannot compute every aggregate. A second piece of one mention lists the
         // values of a tag.
-        return new PieceLimits(
-                select.isNarrowedLate() || select.hasWindows() ? NARROWED_ROWS_MAX : ROWS_MAX,
-                select.leavesWindows(),
-                hasOneReader || select.pieces().size() > 1,
-                false,
-                false,
-                false);
+        long rowsMax =
+                select.isNarrowedLate() || select.hasWindows() ? NARROWED_ROWS_MAX : ROWS_MAX;
+        return new PieceLimits(rowsMax, Set.of(), false)
+                .with(Limit.WINDOW_ROWS, select.leavesWindows())
+                .with(Limit.GROUPS, hasOneReader || select.pieces().size() > 1);
     }
 
-    /// For a statement that may be cut again.
-    public PieceLimits ofFirstCut(boolean mayHaveLastRows, boolean mayHaveBuckets) {
-        return new PieceLimits(
-                rowsMax,
-                limitsWindows,
-                limitsGroups,
-                mayHaveLastRows,
-                mayHaveBuckets,
-                takesPeriods);
+    public PieceLimits with(Limit limit, boolean holds) {
+        if (!holds) {
+            return this;
+        }
+        var more = EnumSet.of(limit);
+        more.addAll(limits);
+        return new PieceLimits(rowsMax, more, takesPeriods);
     }
 
     public PieceLimits withPeriods(boolean areTaken) {
-        return new PieceLimits(
-                rowsMax, limitsWindows, limitsGroups, limitsLastRows, limitsBuckets, areTaken);
+        return new PieceLimits(rowsMax, limits, areTaken);
     }
 
     /// What a region is asked.
     PieceRequest apply(CutSelect.Piece piece) {
         var request =
-                limitsBuckets && mayRefuse(piece) ? piece.request().refusable() : piece.request();
-        if (limitsLastRows
+                limits.contains(Limit.BUCKETS) && mayRefuse(piece)
+                        ? piece.request().refusable()
+                        : piece.request();
+        if (limits.contains(Limit.LAST_ROWS)
                 && request.windows().isEmpty()
                 && LastRowPiece.of(request, piece.table().schema()).isPresent()) {
             return limited(request, LastRowPiece.FEW);
         }
-        return limitsGroups && request.shape() instanceof Shape.Grouped
+        return limits.contains(Limit.GROUPS) && request.shape() instanceof Shape.Grouped
                 ? limited(request, TAG_GROUPS_MAX)
                 : request;
     }
@@ -113,8 +110,8 @@ public record PieceLimits(
     void check(PieceRequest request, long rowCount) {
         if (rowCount > rowsMax
                 && request.shape() instanceof Shape.Filtered
-                && (limitsWindows || request.windows().isEmpty())) {
-            throw TerraneException.rejected(ErrorCode.UNSUPPORTED, EXCEEDED);
+                && (limits.contains(Limit.WINDOW_ROWS) || request.windows().isEmpty())) {
+            throw PieceRefusal.MANY_ROWS.exception(null);
         }
     }
 }

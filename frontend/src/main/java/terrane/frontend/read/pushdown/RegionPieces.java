@@ -1,6 +1,5 @@
 package terrane.frontend.read.pushdown;
 
-import terrane.core.ErrorCode;
 import terrane.core.LeaderHint;
 import terrane.core.TerraneException;
 import terrane.core.cardinality.KeyNumbers;
@@ -11,6 +10,7 @@ import terrane.frontend.read.fanout.RegionStreams;
 import terrane.query.execute.Chunk;
 import terrane.query.execute.PieceSource;
 import terrane.query.plan.CutSelect;
+import terrane.query.plan.PieceRefusal;
 import terrane.wire.message.RegionRequest;
 
 import java.nio.ByteBuffer;
@@ -147,11 +147,11 @@ public final class RegionPieces implements PieceSource.Parts {
         for (var all = ByteBuffer.wrap(hashes); all.hasRemaining(); ) {
             int known = seen.size();
             if (known == PARTITIONS_MAX || seen.number(all.getLong()) < known) {
-                throw TerraneException.rejected(
-                        ErrorCode.UNSUPPORTED,
+                var refusal =
                         hasLabels(pieces.get(piece))
-                                ? Windows.SEVERAL_SERIES
-                                : Windows.SEVERAL_REGIONS);
+                                ? PieceRefusal.SEVERAL_SERIES
+                                : PieceRefusal.SEVERAL_REGIONS;
+                throw refusal.exception(null);
             }
         }
     }

@@ -1,11 +1,17 @@
 package terrane.frontend.read.pushdown;
 
+import static terrane.query.plan.PieceRefusal.MANY_BUCKETS;
+import static terrane.query.plan.PieceRefusal.MANY_GROUPS;
+import static terrane.query.plan.PieceRefusal.MANY_LAST_ROWS;
+import static terrane.query.plan.PieceRefusal.MANY_ROWS;
+import static terrane.query.plan.PieceRefusal.MANY_TIES;
+import static terrane.query.plan.PieceRefusal.UNFIT_LOOKUP;
+
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.scan.LastRowPiece;
-import terrane.core.scan.PieceRequest;
-import terrane.core.scan.WindowBuckets;
 import terrane.query.plan.CutSelect;
+import terrane.query.plan.PieceRefusal;
 import terrane.query.sql.cut.relation.ScanAbility;
 
 import java.util.Optional;
@@ -15,12 +21,8 @@ import java.util.Set;
 /// without groups below a join, or with their windows in another way.
 public record SecondCut(Cutter cutter) {
     /// The failures that [ScanAbility#SORTED_GROUPS] may avoid.
-    private static final Set<String> MANY_GROUPS =
-            Set.of(
-                    WindowBuckets.MANY,
-                    PieceLimits.EXCEEDED,
-                    PieceRequest.tooMany("groups"),
-                    PieceRequest.tooMany("rows with equal keys"));
+    private static final Set<PieceRefusal> AVOIDED_BY_SORTING =
+            Set.of(MANY_BUCKETS, MANY_ROWS, MANY_GROUPS, MANY_TIES);
 
     public interface Cutter {
         /// @return empty if the statement would then run by another method
@@ -33,39 +35,38 @@ public record SecondCut(Cutter cutter) {
         if (e.code() != ErrorCode.UNSUPPORTED) {
             return Optional.empty();
         }
-        if (tried == ScanAbility.SORTED_GROUPS && !e.text().equals(PieceLimits.EXCEEDED)) {
+        var refusal = PieceRefusal.of(e);
+        if (tried == ScanAbility.SORTED_GROUPS && refusal != MANY_ROWS) {
             return withoutGroups(cutter.cut(ScanAbility.LOOKUPS).filter(CutSelect::hasWindows));
         }
         if (!tried.isFirstCut()) {
             return Optional.of(ScanAbility.BASIC).filter(_ -> tried == ScanAbility.TOTALS);
         }
-        if (e.text().equals(CutSelect.Meaning.Lookup.UNFIT)) {
+        if (refusal == UNFIT_LOOKUP) {
             return Optional.of(ScanAbility.TEXTS);
         }
-        boolean wantsBuckets = e.text().equals(WindowBuckets.MANY);
-        if (!wantsBuckets && (e.text().equals(LastRowPiece.MANY) || hasLastRows())) {
+        if (refusal != MANY_BUCKETS && (refusal == MANY_LAST_ROWS || hasLastRows())) {
             return Optional.of(ScanAbility.LAST_ROWS);
         }
         if (first.mayHaveBuckets()
                 && cutter.cut(ScanAbility.BUCKETS).filter(CutSelect::hasBuckets).isPresent()) {
             return Optional.of(ScanAbility.BUCKETS);
         }
-        boolean hasManyRows = e.text().equals(PieceLimits.EXCEEDED);
-        if (!hasManyRows
+        if (refusal != MANY_ROWS
                 && first.hasJoinByTime()
                 && withoutGroups(Optional.of(first)).isPresent()) {
             return Optional.of(ScanAbility.UNGROUPED);
         }
-        if (MANY_GROUPS.contains(e.text())
+        if (AVOIDED_BY_SORTING.contains(refusal)
                 && cutter.cut(ScanAbility.SORTED_GROUPS)
                         .filter(cut -> cut.windowCount() > first.windowCount())
                         .isPresent()) {
             return Optional.of(ScanAbility.SORTED_GROUPS);
         }
-        if (wantsBuckets) {
+        if (refusal == MANY_BUCKETS) {
             return Optional.of(ScanAbility.BUCKETS); // the same pieces, which are not refused
         }
-        if (e.text().equals(PieceRequest.tooMany("groups"))
+        if (refusal == MANY_GROUPS
                 && first.hasWindows()
                 && withoutGroups(Optional.of(first)).isPresent()) {
             return Optional.of(ScanAbility.UNGROUPED);

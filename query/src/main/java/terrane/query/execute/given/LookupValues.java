@@ -1,11 +1,11 @@
 package terrane.query.execute.given;
 
-import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.core.cardinality.KeyNumbers;
 import terrane.core.scan.RowExpr;
 import terrane.query.plan.CutSelect;
 import terrane.query.plan.CutSelect.Meaning;
+import terrane.query.plan.PieceRefusal;
 
 import java.nio.charset.StandardCharsets;
 import java.sql.ResultSet;
@@ -34,8 +34,7 @@ final class LookupValues {
                 long hash = hash(rows, meaning.keys());
                 int known = seen.size();
                 if (known == ENTRIES_MAX || seen.number(hash) < known) {
-                    throw new TerraneException.Rejected(
-                            ErrorCode.UNSUPPORTED, Meaning.Lookup.UNFIT, null);
+                    throw PieceRefusal.UNFIT_LOOKUP.exception(null);
                 }
                 String value = rows.getString(meaning.keys().size() + 1);
                 if (value != null) {
@@ -44,7 +43,7 @@ final class LookupValues {
                 }
             }
         } catch (ArithmeticException e) { // a number has more than 64 bits
-            throw new TerraneException.Rejected(ErrorCode.UNSUPPORTED, Meaning.Lookup.UNFIT, e);
+            throw PieceRefusal.UNFIT_LOOKUP.exception(e);
         }
         var keys = meaning.keys().stream().map(key -> key.own().with(earlier)).toList();
         return new RowExpr.Lookup(keys, meaning.scale().isEmpty(), hashes, values);
