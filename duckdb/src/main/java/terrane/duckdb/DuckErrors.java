@@ -119,6 +119,12 @@ public enum DuckErrors {
                 : Optional.empty();
     }
 
+    /// For the client: what [#ofStatement] has made of a failure after the first rows.
+    public static TerraneException ofDatanode(TerraneException.Rejected failure) {
+        var matcher = IN_RESULT.matcher(failure.text());
+        return matcher.find() ? translated(matcher.group(1), failure) : failure;
+    }
+
     public static boolean isOutOfMemory(@Nullable Throwable failure) {
         return failure instanceof SQLException
                 && code(String.valueOf(failure.getMessage())) == ErrorCode.TOO_LARGE;

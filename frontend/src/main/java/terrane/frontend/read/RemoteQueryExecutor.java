@@ -2,6 +2,7 @@ package terrane.frontend.read;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
+import terrane.duckdb.DuckErrors;
 import terrane.frontend.catalog.RpcClient;
 import terrane.query.execute.Chunk;
 import terrane.query.execute.ChunkStream;
@@ -38,7 +39,7 @@ final class RemoteQueryExecutor {
             if (e.code() == ErrorCode.INVALID_SQL && !sink.hasSent()) {
                 executor.findMistake(plan.select(), atMost);
             }
-            throw e;
+            throw last(e, sink);
         }
     }
 
@@ -51,7 +52,14 @@ final class RemoteQueryExecutor {
             } else {
                 pass(results, sink);
             }
+        } catch (TerraneException.Rejected e) {
+            throw last(e, sink);
         }
+    }
+
+    /// Once a client has rows, no other method runs the statement and words its error.
+    private static TerraneException last(TerraneException.Rejected failure, RowSink sink) {
+        return sink.hasSent() ? DuckErrors.ofDatanode(failure) : failure;
     }
 
     private void pass(Results results, RowSink sink) throws InterruptedException {

@@ -95,6 +95,22 @@ class PostgresE2E {
         }
     }
 
+    /// A datanode computes it, and the driver has rows before it fails.
+    @Test
+    void anErrorAtTheEndOfALargeResultSaysWhatFailed(TestCluster cluster) throws Exception {
+        try (var connection = connect(cluster);
+                var statement = connection.createStatement()) {
+            statement.execute("CREATE TABLE late (ts TIMESTAMP TIME INDEX, n BIGINT)");
+            statement.execute("INSERT INTO late SELECT i, i FROM range(400000) r(i)");
+            statement.execute("ADMIN flush_table('late')");
+            String query =
+                    "SELECT if(n < 399999, '1', 'x')::INT, lpad(n::TEXT, 100, ' ') FROM late";
+
+            assertThatThrownBy(() -> statement.executeQuery(query))
+                    .hasMessage("ERROR: Could not convert string 'x' to INT32 (TRN-008)");
+        }
+    }
+
     @Test
     void connectionOutlivesWrongAndCancelledQueries(TestCluster cluster) throws Exception {
         try (var connection = connect(cluster);
