@@ -93,3 +93,24 @@ methods: DATANODE FRONTEND
 SELECT count(*) FROM (SELECT host FROM fresh LIMIT 3) a JOIN fresh b ON a.host <> b.host AND b.v < 2;
 methods: DATANODE
 | 3 |
+
+-- Too many values for a list or a lookup, of which the last ones match.
+SELECT count(*) FROM once WHERE host IN (SELECT 'h' || (99999 - i) FROM range(100000) r(i));
+| 400000 |
+
+SELECT sum(a * w) FROM once JOIN (SELECT 'h' || (99999 - i) AS h, 2 AS w FROM range(100000) r(i)) ON host = h;
+| 159999600000 |
+
+-- Few values in many rows.
+SELECT count(*) FROM once WHERE host IN (SELECT 'h' || (i // 50000) FROM range(100000) r(i)) OR a < 0;
+methods: PUSHDOWN
+| 16000 |
+
+-- Constants that are too long for the heap stay in DuckDB, whole.
+INSERT INTO once VALUES (repeat('x', 1048577), 0, 1);
+
+SELECT count(*) FROM once WHERE host = repeat('x', 1048578);
+| 0 |
+
+SELECT count(*) FROM once WHERE host = repeat('x', 1048577);
+| 1 |

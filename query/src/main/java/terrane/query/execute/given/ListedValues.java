@@ -25,6 +25,9 @@ record ListedValues(List<String> texts, boolean hasNull, boolean isWhole) {
     /// Of all texts, with 16 more for each. A request has them twice.
     private static final int CHARS_MAX = 1 << 19;
 
+    /// Of so many distinct values, not all fit.
+    static final int ROWS_MAX = CHARS_MAX / 16 + 2;
+
     /// Longer numbers may not fit into a long.
     private static final int DIGITS_MAX = 18;
 
@@ -35,12 +38,14 @@ record ListedValues(List<String> texts, boolean hasNull, boolean isWhole) {
         var texts = new LinkedHashSet<String>();
         boolean hasNull = false;
         long chars = 0;
-        while (chars <= CHARS_MAX && rows.next()) {
+        int count = 0;
+        for (; chars <= CHARS_MAX && rows.next(); count++) {
             String text = rows.getString(1);
             hasNull |= text == null;
             chars += text != null && texts.add(text) ? text.length() + 16 : 0;
         }
-        boolean isWhole = chars <= CHARS_MAX && rows.getMetaData().getColumnCount() == 1;
+        boolean isWhole =
+                chars <= CHARS_MAX && count < ROWS_MAX && rows.getMetaData().getColumnCount() == 1;
         return new ListedValues(List.copyOf(texts), hasNull, isWhole);
     }
 

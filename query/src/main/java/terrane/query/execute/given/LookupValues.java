@@ -19,11 +19,14 @@ final class LookupValues {
     /// Each takes 16 bytes of a request for each use.
     private static final int ENTRIES_MAX = 1 << 15;
 
+    /// Enough to find that there are too many.
+    static final int ROWS_MAX = ENTRIES_MAX + 1;
+
     private LookupValues() {}
 
     /// @param rows are distinct
     /// @param earlier the constants before this one, which its keys may use
-    /// @throws TerraneException.Rejected with [Meaning.Lookup#UNFIT]
+    /// @throws TerraneException.Rejected with [PieceRefusal#UNFIT_LOOKUP]
     static RowExpr read(ResultSet rows, Meaning.Lookup meaning, List<RowExpr> earlier)
             throws SQLException {
         var seen = new KeyNumbers();

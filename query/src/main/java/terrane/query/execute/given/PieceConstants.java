@@ -85,15 +85,17 @@ public final class PieceConstants {
             case Meaning.Numbers bounds ->
                     queries.run(sql, rows -> NumberBounds.filter(rows, bounds));
             case Meaning.Lookup lookup ->
-                    queries.run(sql, rows -> LookupValues.read(rows, lookup, values));
+                    queries.run(
+                            first(sql, LookupValues.ROWS_MAX),
+                            rows -> LookupValues.read(rows, lookup, values));
             case Meaning.LabelValues labels -> {
-                var listed = queries.run(sql, ListedValues::read);
+                var listed = listed(sql);
                 listed.predicate(labels).ifPresent(forIndex::add);
                 yield listed.isEmpty(labels.hasNull()) ? FALSE : TRUE;
             }
             case Meaning.Values wanted -> {
                 var column = piece.table().schema().column(wanted.columnId()).orElseThrow();
-                var listed = queries.run(sql, ListedValues::read);
+                var listed = listed(sql);
                 listed.predicate(column, wanted).ifPresent(forIndex::add);
                 yield listed.filter(column, wanted);
             }
@@ -115,6 +117,19 @@ public final class PieceConstants {
                 yield found.isPresent() ? found.get() : eachTime();
             }
         };
+    }
+
+    private ListedValues listed(String sql) throws InterruptedException {
+        String distinct =
+                sql.startsWith("SELECT DISTINCT ")
+                        ? sql
+                        : "SELECT DISTINCT * FROM (%s)".formatted(sql);
+        return queries.run(first(distinct, ListedValues.ROWS_MAX), ListedValues::read);
+    }
+
+    /// DuckDB collects a whole result beyond its memory limit, however little of it is read.
+    private static String first(String sql, int rowCount) {
+        return "FROM (%s) LIMIT %d".formatted(sql, rowCount);
     }
 
     private PartnerTimes partner(String sql, List<Meaning.Lookup.Key> keys) {

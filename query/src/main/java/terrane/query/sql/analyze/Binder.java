@@ -31,6 +31,9 @@ public final class Binder {
                     ErrorCode.TABLE_NOT_FOUND,
                     ErrorCode.QUERY_FAILED);
 
+    /// A short expression can have a value that would not fit into the heap.
+    private static final int VALUE_CHARS_MAX = 1 << 20;
+
     private final DuckSession session;
     private final FunctionKinds functions;
     private final Answers answers;
@@ -185,17 +188,20 @@ public final class Binder {
                 () -> print(query).substring("SELECT ".length()));
     }
 
-    /// The value of an expression as text; empty if it is null or fails, or if it depends on rows
-    /// or on the time.
+    /// The value of an expression as text; empty if it is null, very long or fails, or if it
+    /// depends on rows or on the time.
     public Optional<String> value(Expr expression) {
         if (expression.text().isPresent() || !isConstant(expression)) {
             return expression.text();
         }
-        var query = selecting(expression.cast("VARCHAR"));
+        var text = expression.cast("VARCHAR");
+        var query = selecting(Expr.call("left", text, Expr.ofInteger(VALUE_CHARS_MAX + 1)));
         return remember(
                 answers.values,
                 query.node().toString(),
-                () -> orIfRefused(Optional.empty(), () -> evaluate(print(query))));
+                () ->
+                        orIfRefused(Optional.<String>empty(), () -> evaluate(print(query)))
+                                .filter(value -> value.length() <= VALUE_CHARS_MAX));
     }
 
     private Optional<String> evaluate(String sql) throws InterruptedException {
