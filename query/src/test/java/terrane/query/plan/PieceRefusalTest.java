@@ -13,13 +13,13 @@ class PieceRefusalTest {
     @ParameterizedTest
     @CsvSource({
         "MANY_BUCKETS, a region has so many buckets that its scan should compute what stands above"
-            + " them",
+                + " them",
         "MANY_LAST_ROWS, a region has so many last rows that its scan should compute what stands"
-            + " above them",
+                + " above them",
         "MANY_GROUPS, a piece has so many groups that DuckDB is faster",
         "MANY_TIES, a piece has so many rows with equal keys that DuckDB is faster",
         "LARGE_PARTITIONS, a piece has so many rows in the partitions of a window that DuckDB is"
-            + " faster",
+                + " faster",
         "OTHER, a piece has so many long texts that DuckDB is faster"
     })
     void theTextsOfReleasedDatanodesAreUnderstood(PieceRefusal refusal, String text) {
