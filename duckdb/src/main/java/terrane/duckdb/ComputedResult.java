@@ -36,6 +36,7 @@ public final class ComputedResult implements AutoCloseable {
     private final Queue<ArrowRecordBatch> first = new ArrayDeque<>();
     private long memoryBytes;
     private @Nullable Spill spill;
+    private boolean isClosed;
 
     private ComputedResult(DuckSession session, ArrowReader reader) {
         this.session = session;
@@ -60,15 +61,24 @@ public final class ComputedResult implements AutoCloseable {
             throws SQLException, IOException {
         var rows = session.keep(statement).executeQuery(sql).unwrap(DuckDBResultSet.class);
         var reader = (ArrowReader) rows.arrowExportStream(session.allocator(), BATCH_ROWS);
-        var result = session.keep(new ComputedResult(session, session.keep(reader)));
+        var result = session.keep(new ComputedResult(session, reader));
         try {
             var _ = result.schema();
             result.takeRows();
             return result;
         } catch (IOException e) {
-            result.close();
+            result.abandon();
             throw DuckErrors.ofResult(e).orElseThrow(() -> e);
+        } catch (RuntimeException e) {
+            result.abandon();
+            throw e;
         }
+    }
+
+    /// Ends the query, whose threads would go on reading rows that the session is to free.
+    private void abandon() throws SQLException, IOException {
+        close();
+        var _ = session.connection();
     }
 
     private void takeRows() throws IOException {
@@ -116,10 +126,15 @@ public final class ComputedResult implements AutoCloseable {
     /// Frees its memory and its disk space. Harmless when repeated.
     @Override
     public void close() throws IOException {
+        if (isClosed) {
+            return;
+        }
+        isClosed = true;
         first.forEach(ArrowRecordBatch::close);
-        first.clear();
-        if (spill != null) {
-            spill.close();
+        try (reader) {
+            if (spill != null) {
+                spill.close();
+            }
         }
     }
 

@@ -29,6 +29,9 @@ final class Results {
     private final BooleanSupplier isWanted;
     private final RowSink sink;
 
+    /// Whether the last step has passed rows on.
+    private boolean hasNewRows;
+
     /// @param isWanted is asked when a result is computed
     Results(DuckSession session, Rewind rewind, BooleanSupplier isWanted, RowSink sink) {
         this.session = session;
@@ -45,10 +48,9 @@ final class Results {
         if (result.isEmpty()) {
             return false;
         }
-        sink.flush();
-        while (result.get().hasNext()) {
-            var _ = session.run(() -> passNext(result.get()));
+        while (hasNewRows) {
             sink.flush();
+            hasNewRows = result.get().hasNext() && session.run(() -> passNext(result.get()));
         }
         return true;
     }
@@ -76,14 +78,12 @@ final class Results {
             return Optional.empty();
         }
         sink.begin(result.schema());
-        var _ = passNext(result);
+        hasNewRows = result.hasNext() && passNext(result);
         return Optional.of(result);
     }
 
     private boolean passNext(ComputedResult result) throws IOException {
-        if (result.hasNext()) {
-            sink.add(result.next());
-        }
+        sink.add(result.next());
         return true;
     }
 }

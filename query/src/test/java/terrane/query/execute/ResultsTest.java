@@ -73,6 +73,21 @@ class ResultsTest {
         assertThat(sink.arrowBytesMax).isLessThan(8 << 20);
     }
 
+    @Test
+    void aResultThatIsGivenUpLeavesItsSessionUsable() throws Exception {
+        String sql = "SELECT i, repeat('x', if(i < 1500000, 1, 8000)) FROM range(1600000) r(i)";
+        // Leaves Arrow 32 MiB.
+        try (var session = session();
+                var _ = database.allocator().buffer(1 << 28);
+                var _ = database.allocator().buffer(14 << 24)) {
+            var results = new Results(session, () -> {}, () -> true, new Counting());
+
+            assertThatThrownBy(() -> results.read(sql))
+                    .hasMessageContaining("too many long values");
+            assertThat(results.read("FROM range(3)")).isTrue();
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {0, 4_999_999})
     void aFailureHasItsReasonAndComesBeforeAnyRow(int row) {
