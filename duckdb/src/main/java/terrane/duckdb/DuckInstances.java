@@ -20,12 +20,14 @@ import java.util.stream.Collectors;
 /// @param serial has no threads of its own and little memory; the same as `parallel` if there is
 ///   only one
 /// @param limits of `parallel`
+/// @param streamsAll whether every result is streamed, and no session can change that
 record DuckInstances(
         DuckDBConnection parallel,
         DuckDBConnection serial,
         LentRowsFunction lentRows,
         RankFunctions ranks,
-        DuckDatabase.Limits limits) {
+        DuckDatabase.Limits limits,
+        boolean streamsAll) {
     private static final long SERIAL_BYTES_MIN = 16L << 20;
     private static final long SERIAL_BYTES_MAX = 128L << 20;
 
@@ -34,7 +36,7 @@ record DuckInstances(
         var lentRows = new LentRowsFunction();
         var ranks = new RankFunctions();
         var only = start(properties(limits), folders, lentRows, ranks);
-        return new DuckInstances(only, only, lentRows, ranks, limits);
+        return new DuckInstances(only, only, lentRows, ranks, limits, !folders.isEmpty());
     }
 
     /// Their statements can use no files.
@@ -51,7 +53,8 @@ record DuckInstances(
                 start(properties, List.of(), first.lentRows, first.ranks),
                 first.lentRows,
                 first.ranks,
-                limits);
+                limits,
+                false);
     }
 
     static Properties properties(DuckDatabase.Limits limits) {

@@ -127,8 +127,8 @@ public final class DuckSession implements AutoCloseable {
         return open;
     }
 
-    /// Within a step: a statement of a frontend whose result is computed as it is read. That ends
-    /// with the next use of the [#connection].
+    /// Within a step: a statement whose result is computed as it is read. That ends with the next
+    /// use of the [#connection].
     Statement streamingStatement() throws SQLException {
         var open = connect();
         setStreaming(open, true);
@@ -136,7 +136,7 @@ public final class DuckSession implements AutoCloseable {
     }
 
     private void setStreaming(DuckDBConnection open, boolean isOn) throws SQLException {
-        if (isStreaming != isOn) {
+        if (isStreaming != isOn && !instances.streamsAll()) {
             try (var statement = open.createStatement()) {
                 statement.execute("SET SESSION " + DuckDBDriver.JDBC_STREAM_RESULTS + " = " + isOn);
             }
