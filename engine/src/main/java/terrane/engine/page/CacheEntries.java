@@ -2,12 +2,17 @@ package terrane.engine.page;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.LinkedHashMap;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 
 /// The entries of a [ScanCache]. Forgets what was not used for the longest time, with one
 /// exception. A repeated scan of more than fits would then lose each page just before it needs it.
 /// So a page that was forgotten, and comes back later than all others have, only passes through a
-/// small part of the cache, and the rest stays. Not thread-safe.
+/// small part of the cache, and the rest stays.
+///
+/// Any thread may call [#find] at any time. All other calls must not overlap.
 final class CacheEntries {
     /// The part of the cache that passing entries may take from the others.
     private static final int PASSING_PART = 16;
@@ -19,40 +24,72 @@ final class CacheEntries {
     private static final int SLOT_BYTES = 4 << 10;
 
     private final long bytesMax;
+    private final Map<ScanCache.Key, Held> entries = new ConcurrentHashMap<>();
     private final Queue kept = new Queue();
     private final Queue passing = new Queue();
     private final int[] forgottenHashes;
     private final long[] forgottenUses;
 
-    /// Serves as the time; the first use is 1.
-    private long uses;
+    /// Only a new or refused entry advances it, so that threads which find their entries write
+    /// nothing that they share. All uses between two of these are equally old.
+    private volatile long time = 1;
 
     private static final class Held {
+        final ScanCache.Key key;
         final ScanCache.Entry entry;
         final long sizeBytes;
-        long lastUse;
+        final Queue queue;
+        final long added;
 
-        Held(ScanCache.Entry entry, long sizeBytes, long lastUse) {
+        /// The use by which its queue has sorted it.
+        long sortedUse;
+
+        volatile long lastUse;
+
+        Held(ScanCache.Key key, ScanCache.Entry entry, long sizeBytes, Queue queue, long added) {
+            this.key = key;
             this.entry = entry;
             this.sizeBytes = sizeBytes;
-            this.lastUse = lastUse;
+            this.queue = queue;
+            this.added = added;
+            this.sortedUse = added;
+            this.lastUse = added;
         }
     }
 
+    /// Learns of an entry's later uses only when it has come to the front.
     private static final class Queue {
-        /// In the order of their last use.
-        final LinkedHashMap<ScanCache.Key, Held> entries = new LinkedHashMap<>(16, 0.75f, true);
+        private final TreeSet<Held> sorted =
+                new TreeSet<>(
+                        Comparator.<Held>comparingLong(held -> held.sortedUse)
+                                .thenComparingLong(held -> held.added));
 
         long sizeBytes;
 
-        long oldestUse() {
-            return entries.isEmpty() ? Long.MAX_VALUE : entries.firstEntry().getValue().lastUse;
+        /// The queue must not be empty.
+        Held oldest() {
+            var first = sorted.first();
+            while (first.lastUse > first.sortedUse) {
+                sorted.pollFirst();
+                first.sortedUse = first.lastUse;
+                sorted.add(first);
+                first = sorted.first();
+            }
+            return first;
         }
 
-        boolean remove(ScanCache.Key key) {
-            var held = entries.remove(key);
-            sizeBytes -= held == null ? 0 : held.sizeBytes;
-            return held != null;
+        long oldestUse() {
+            return sorted.isEmpty() ? Long.MAX_VALUE : oldest().sortedUse;
+        }
+
+        void add(Held held) {
+            sorted.add(held);
+            sizeBytes += held.sizeBytes;
+        }
+
+        void remove(Held held) {
+            sorted.remove(held);
+            sizeBytes -= held.sizeBytes;
         }
     }
 
@@ -70,22 +107,27 @@ final class CacheEntries {
     }
 
     ScanCache.@Nullable Entry find(ScanCache.Key key) {
-        var held = kept.entries.get(key);
-        held = held == null ? passing.entries.get(key) : held;
+        var held = entries.get(key);
         if (held == null) {
             return null;
         }
-        held.lastUse = ++uses;
+        long now = time;
+        if (held.lastUse < now) {
+            held.lastUse = now;
+        }
         return held.entry;
     }
 
     /// The entry stays at least until the next one comes, however large it is.
     void put(ScanCache.Key key, ScanCache.Entry entry, long sizeBytes) {
-        boolean wasKept = kept.remove(key);
-        boolean wasPassing = passing.remove(key);
+        var replaced = entries.get(key);
+        if (replaced != null) {
+            replaced.queue.remove(replaced);
+            add(replaced.queue, key, entry, sizeBytes);
+            return;
+        }
         boolean isFull = sizeBytes() + sizeBytes > bytesMax;
-        var queue = wasPassing || (!wasKept && isFull && comesBackLate(key)) ? passing : kept;
-        add(queue, key, entry, sizeBytes);
+        add(isFull && comesBackLate(key) ? passing : kept, key, entry, sizeBytes);
     }
 
     /// See [ScanCache#putPassing].
@@ -102,9 +144,9 @@ final class CacheEntries {
         }
         long lastUse = forgottenUse(key);
         while (sizeBytes() + sizeBytes > bytesMax) {
-            var older = passing.oldestUse() < kept.oldestUse() ? passing : kept;
+            var older = older();
             if (older.oldestUse() > lastUse) {
-                noteForgotten(key, ++uses);
+                noteForgotten(key, tick());
                 return false;
             }
             forgetOldest(older);
@@ -114,22 +156,34 @@ final class CacheEntries {
 
     private void add(Queue queue, ScanCache.Key key, ScanCache.Entry entry, long sizeBytes) {
         while (sizeBytes() > 0 && sizeBytes() + sizeBytes > bytesMax) {
-            boolean hasShare = passing.sizeBytes > bytesMax / PASSING_PART;
-            forgetOldest(hasShare || passing.oldestUse() < kept.oldestUse() ? passing : kept);
+            forgetOldest(passing.sizeBytes > bytesMax / PASSING_PART ? passing : older());
         }
-        queue.entries.put(key, new Held(entry, sizeBytes, ++uses));
-        queue.sizeBytes += sizeBytes;
+        var held = new Held(key, entry, sizeBytes, queue, tick());
+        queue.add(held);
+        entries.put(key, held);
+    }
+
+    /// A time after all earlier uses, and before all later ones.
+    private long tick() {
+        long now = time + 1;
+        time = now + 1;
+        return now;
+    }
+
+    private Queue older() {
+        return passing.oldestUse() <= kept.oldestUse() ? passing : kept;
     }
 
     private boolean comesBackLate(ScanCache.Key key) {
         long lastUse = forgottenUse(key);
-        return lastUse > 0 && lastUse < kept.oldestUse() && !kept.entries.isEmpty();
+        return lastUse > 0 && kept.sizeBytes > 0 && lastUse < kept.oldestUse();
     }
 
     private void forgetOldest(Queue queue) {
-        var oldest = queue.entries.pollFirstEntry();
-        queue.sizeBytes -= oldest.getValue().sizeBytes;
-        noteForgotten(oldest.getKey(), oldest.getValue().lastUse);
+        var oldest = queue.oldest();
+        queue.remove(oldest);
+        entries.remove(oldest.key);
+        noteForgotten(oldest.key, oldest.sortedUse);
     }
 
     private void noteForgotten(ScanCache.Key key, long lastUse) {

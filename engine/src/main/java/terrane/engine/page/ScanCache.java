@@ -7,14 +7,14 @@ import java.util.function.Supplier;
 
 /// Remembers what queries have learned of data that never changes: mostly decoded pages, because
 /// unpacking one takes longer than all the rest of a small query. [CacheEntries] decides what is
-/// forgotten. Safe for many threads.
+/// forgotten. Safe for many threads; [#find] takes no lock, because scans call it for each page.
 public final class ScanCache {
-    /// Of a key and its place in the map.
-    private static final int OVERHEAD_BYTES = 180;
+    /// Of a key and its places in the map and in a queue.
+    private static final int OVERHEAD_BYTES = 220;
 
     private final long bytesMax;
     private final ReentrantLock lock = new ReentrantLock();
-    private CacheEntries entries;
+    private volatile CacheEntries entries;
 
     /// @param source the name of a data file, which is random, or the identity of a memtable
     /// @param number tells the entries of one kind apart
@@ -35,12 +35,7 @@ public final class ScanCache {
     }
 
     public @Nullable Entry find(Key key) {
-        lock.lock();
-        try {
-            return entries.find(key);
-        } finally {
-            lock.unlock();
-        }
+        return entries.find(key);
     }
 
     public void put(Key key, Entry entry) {

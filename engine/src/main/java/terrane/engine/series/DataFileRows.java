@@ -45,8 +45,7 @@ public final class DataFileRows implements SortedSource {
     private @Nullable RangeReader open;
     private @Nullable ParquetReader reader;
 
-    /// The page that was asked for last. Most series lie in the page of the series before them, and
-    /// all threads share the lock of the cache.
+    /// The page that was asked for last. Most series lie in the page of the series before them.
     private @Nullable TimePage times;
 
     /// Some last rows of the page whose end was asked for last.

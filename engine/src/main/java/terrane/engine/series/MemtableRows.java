@@ -206,11 +206,12 @@ public final class MemtableRows implements SortedSource {
         var known = times;
         if (known == null) {
             var key = key("times");
-            known =
-                    cache.find(key) instanceof TimePage shared
-                            ? shared
-                            : TimePage.of(0, block.rowCount(), block.times(records));
-            cache.put(key, known);
+            if (cache.find(key) instanceof TimePage shared) {
+                known = shared;
+            } else {
+                known = TimePage.of(0, block.rowCount(), block.times(records));
+                cache.put(key, known);
+            }
             times = known;
         }
         return known;

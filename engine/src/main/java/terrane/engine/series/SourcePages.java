@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 
 /// The page of each field of a source that was asked for last. Most rows lie in the page of those
-/// before them, and all threads share the lock of the cache.
+/// before them.
 public final class SourcePages {
     /// A smaller part of a series is worth a copy of its own.
     private static final int PART_MIN = 8;

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 class ScanCacheTest {
@@ -88,6 +90,40 @@ class ScanCacheTest {
         scan("a", 90);
         scan("a", 90);
         assertThat(scan("a", 90)).isZero();
+    }
+
+    @Test
+    void aPageThatIsUsedBetweenNewOnesStays() {
+        scan("hot", 10);
+        for (int file = 0; file < 20; file++) {
+            scan("new" + file, 80);
+            assertThat(scan("hot", 10)).isZero();
+        }
+    }
+
+    @Test
+    void findsPagesWhileAnotherThreadMakesAnEntry() {
+        var page = new Page(PAGE_BYTES);
+        cache.put(key("a", 0), page);
+        var found =
+                cache.findOrPut(
+                        key("b", 0),
+                        () ->
+                                CompletableFuture.supplyAsync(() -> cache.find(key("a", 0)))
+                                        .orTimeout(1, TimeUnit.MINUTES)
+                                        .join());
+        assertThat(found).isSameAs(page);
+    }
+
+    @Test
+    void threadsThatScanTogetherKeepTheLimit() {
+        IntStream.range(0, 400).parallel().forEach(round -> scan("file" + round % 5, 60));
+        long held =
+                IntStream.range(0, 300)
+                        .filter(i -> cache.find(key("file" + i / 60, i % 60)) != null)
+                        .count();
+        assertThat(held).isEqualTo(100);
+        assertThat(cache.sizeBytes()).isBetween(100 * PAGE_BYTES, cache.bytesMax());
     }
 
     @Test
