@@ -87,8 +87,26 @@ CREATE TABLE fresh (host STRING PRIMARY KEY, ts TIMESTAMP TIME INDEX, v BIGINT);
 INSERT INTO fresh SELECT 'h' || (i % 2), i / 2, i FROM range(300000) AS r(i);
 
 SELECT count(*), sum(a.v - b.v) FROM fresh a ASOF JOIN (SELECT * FROM fresh WHERE v % 4 < 2 AND v >= 0) b ON a.host = b.host AND a.ts >= b.ts;
-methods: DATANODE FRONTEND
+methods: PUSHDOWN DATANODE FRONTEND
 | 300000 | 300000 |
+
+EXPLAIN ANALYZE SELECT sum(a.v - b.v) FROM fresh a ASOF JOIN fresh b ON a.host = b.host AND a.ts > b.ts;
+contains: the frontend merges a join by time
+
+SELECT count(*), count(b.v), sum(a.v - b.v) FROM fresh a ASOF LEFT JOIN fresh b ON a.host = b.host AND a.ts > b.ts;
+| 300000 | 299998 | 599996 |
+
+EXPLAIN ANALYZE SELECT max(b.l) FROM fresh a ASOF JOIN (SELECT host, ts, [v] AS l FROM fresh) b USING (host, ts);
+contains: DuckDB runs a large join, because it needs a column of a type that a merge does not copy
+
+-- Neither table has groups or buckets, of which there would be one for each row.
+CREATE TABLE stale (host STRING PRIMARY KEY, ts TIMESTAMP TIME INDEX, v BIGINT);
+
+INSERT INTO stale SELECT 'h' || (i % 2), i / 2, i FROM range(300000) AS r(i) WHERE i % 10 > 0;
+
+SELECT count(*) FROM fresh a WHERE NOT EXISTS (SELECT 1 FROM stale b WHERE b.host = a.host AND b.ts = a.ts);
+methods: PUSHDOWN
+| 30000 |
 
 SELECT count(*) FROM (SELECT host FROM fresh LIMIT 3) a JOIN fresh b ON a.host <> b.host AND b.v < 2;
 methods: DATANODE

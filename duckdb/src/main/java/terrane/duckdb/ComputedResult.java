@@ -14,6 +14,7 @@ import org.duckdb.DuckDBResultSet;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
 import java.sql.SQLException;
@@ -98,6 +99,10 @@ public final class ComputedResult implements AutoCloseable {
             first.add(batch);
             return;
         }
+        spill(batch);
+    }
+
+    private void spill(ArrowRecordBatch batch) throws IOException {
         try (batch) {
             spill = spill == null ? new Spill(session.scratchFile()) : spill;
             spill.add(batch);
@@ -121,6 +126,14 @@ public final class ComputedResult implements AutoCloseable {
             throw ResultSlices.tooManyLongValues(e);
         }
         return rows;
+    }
+
+    /// In the place of [#next]: the messages of all batches, in any order.
+    public MemorySegment map() throws IOException {
+        while (!first.isEmpty()) {
+            spill(first.remove());
+        }
+        return spill == null ? MemorySegment.NULL : spill.file.map();
     }
 
     /// Frees its memory and its disk space. Harmless when repeated.

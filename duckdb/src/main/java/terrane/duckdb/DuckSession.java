@@ -274,6 +274,11 @@ public final class DuckSession implements AutoCloseable {
         }
     }
 
+    /// For a step that computes in Java, and then should end. Safe from any thread.
+    public boolean isCancelled() {
+        return isCancelled;
+    }
+
     /// Makes the running and every later step fail, soon. Safe from any thread, never blocks.
     public void cancel() {
         isCancelled = true;

@@ -1,10 +1,14 @@
 package terrane.duckdb;
 
+import org.jspecify.annotations.Nullable;
+
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.ReadableByteChannel;
@@ -23,6 +27,7 @@ public final class ScratchFile implements Closeable {
     private final FileChannel channel;
     private final FileStore disk;
     private final long sparedBytes;
+    private @Nullable Arena mappings;
 
     ScratchFile(Path folder) throws IOException {
         this.disk = Files.getFileStore(Files.createDirectories(folder));
@@ -86,8 +91,18 @@ public final class ScratchFile implements Closeable {
         };
     }
 
+    /// All that it has now. Any thread may read that until the file is closed.
+    public MemorySegment map() throws IOException {
+        mappings = mappings == null ? Arena.ofShared() : mappings;
+        return channel.map(FileChannel.MapMode.READ_ONLY, 0, channel.size(), mappings);
+    }
+
     @Override
     public void close() throws IOException {
+        if (mappings != null) {
+            mappings.close();
+            mappings = null;
+        }
         channel.close();
     }
 }

@@ -39,6 +39,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Executes EXPLAIN: shows the plan of a query, or runs it and shows what that took.
 public final class ExplainExecutor {
@@ -248,7 +249,7 @@ public final class ExplainExecutor {
             began = clock.nanos();
             var plan = selects.with(client).run(select, session, result, excluded);
             var elapsed = Duration.ofNanos(clock.nanos() - began);
-            rows.add(frontend(plan.method(), result.count, planning, elapsed, excluded));
+            rows.add(frontend(plan.method(), result, planning, elapsed, excluded));
             for (var request : client.results()) {
                 addRequest(request, plan.method(), rows);
             }
@@ -258,13 +259,18 @@ public final class ExplainExecutor {
 
     private static List<@Nullable Object> frontend(
             Method method,
-            long rowsSent,
+            CountedRows result,
             Duration planning,
             Duration elapsed,
             Map<Method, String> excluded) {
         var notes =
-                excluded.entrySet().stream()
-                        .map(each -> each.getKey() + " is not possible: " + each.getValue())
+                Stream.concat(
+                                excluded.entrySet().stream()
+                                        .map(each ->
+                                                each.getKey()
+                                                        + " is not possible: "
+                                                        + each.getValue()),
+                                result.notes.stream())
                         .collect(Collectors.joining("; "));
         return Arrays.asList(
                 "frontend",
@@ -274,7 +280,7 @@ public final class ExplainExecutor {
                 null,
                 null,
                 null,
-                rowsSent,
+                result.count,
                 null,
                 millis(planning),
                 null,
@@ -338,7 +344,13 @@ public final class ExplainExecutor {
 
     /// Counts rows and forgets them.
     private static final class CountedRows implements RowSink {
+        private final List<String> notes = new ArrayList<>();
         private long count;
+
+        @Override
+        public void note(String text) {
+            notes.add(text);
+        }
 
         @Override
         public void begin(Schema columns) {

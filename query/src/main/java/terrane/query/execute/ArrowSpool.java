@@ -1,11 +1,14 @@
 package terrane.query.execute;
 
+import org.apache.arrow.flatbuf.Message;
 import org.apache.arrow.vector.ipc.ArrowReader;
 import org.apache.arrow.vector.ipc.ArrowStreamReader;
+import org.apache.arrow.vector.ipc.message.MessageSerializer;
 import org.jspecify.annotations.Nullable;
 
 import terrane.duckdb.DuckSession;
 import terrane.duckdb.ScratchFile;
+import terrane.query.execute.merge.MappedRows;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -15,6 +18,8 @@ import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /// Joins parts with one schema, each an Arrow stream of its own, into a stream that can be read
@@ -83,6 +88,16 @@ final class ArrowSpool {
             readers.add(new ArrowStreamReader(open.read(schema, from, to), session.allocator()));
         }
         return readers;
+    }
+
+    /// Within a step, for rows that were spilled: some of their columns, where they lie.
+    Optional<MappedRows> map(List<Integer> places) throws IOException {
+        spill();
+        var header = schema.slice(PREFIX_BYTES, schema.remaining() - PREFIX_BYTES);
+        return MappedRows.of(
+                MessageSerializer.deserializeSchema(Message.getRootAsMessage(header)),
+                Objects.requireNonNull(file).map(),
+                places);
     }
 
     private ArrowReader readHeap() {

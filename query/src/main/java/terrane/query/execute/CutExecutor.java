@@ -49,11 +49,9 @@ public final class CutExecutor {
             if (!source.isExact()) {
                 return false;
             }
-            var results =
-                    new Results(
-                            session, () -> relations.prepare(select.sql()), source::isExact, sink);
-            return relations.run(
-                    select.sql(), rest -> session.withEnoughMemory(_ -> results.read(rest)));
+            String sql = new MergeJoins(session, relations, sink::note).apply(select.sql());
+            var results = new Results(session, () -> relations.prepare(sql), source::isExact, sink);
+            return relations.run(sql, rest -> session.withEnoughMemory(_ -> results.read(rest)));
         } catch (TerraneException.Rejected e) {
             if (source.isExact()) {
                 throw e;

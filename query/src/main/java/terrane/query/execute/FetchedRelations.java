@@ -1,9 +1,13 @@
 package terrane.query.execute;
 
+import org.apache.arrow.vector.ipc.ArrowReader;
+
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.duckdb.DuckErrors;
 import terrane.duckdb.DuckSession;
+import terrane.query.execute.merge.MappedRows;
+import terrane.query.execute.merge.MergedRows;
 import terrane.query.sql.pass.HeldValues;
 import terrane.query.sql.tree.SqlAst;
 import terrane.query.sql.tree.TableReads;
@@ -13,6 +17,7 @@ import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -33,11 +38,16 @@ final class FetchedRelations {
     /// Those that no statement has needed as a table yet.
     private final Map<String, FetchedRows> large = new HashMap<>();
 
+    /// The results of joins, which statements read no more than once.
+    private final Map<String, Merged> merged = new HashMap<>();
+
     /// By relation, what DuckDB has under its name: `TABLE` or `VIEW`.
     private final Map<String, String> created = new HashMap<>();
 
     /// By relation, but for those that are lent.
     private final Map<String, Long> rowCounts = new HashMap<>();
+
+    private record Merged(List<FetchedRows.Item> items, MergedRows rows) {}
 
     FetchedRelations(DuckSession session, GroupPasses passes) {
         this.passes = passes;
@@ -60,6 +70,45 @@ final class FetchedRelations {
         } else {
             var _ = session.run(() -> store(rows));
         }
+    }
+
+    /// Makes a relation without rows, so that DuckDB can describe its readers.
+    void addEmpty(String relation, List<FetchedRows.Item> items) throws InterruptedException {
+        merged.remove(relation);
+        var _ = session.run(() -> createView(relation, items, List.of(), 0));
+    }
+
+    void add(String relation, List<FetchedRows.Item> items, MergedRows rows) {
+        merged.put(relation, new Merged(items, rows));
+    }
+
+    private boolean createView(
+            String relation, List<FetchedRows.Item> items, List<ArrowReader> readers, long rowCount)
+            throws SQLException {
+        makeRoom(relation, "VIEW");
+        new StreamedRows(session, relation, items, readers).createView(rowCount, true);
+        return true;
+    }
+
+    /// Whether a stream has so many rows.
+    boolean hasLarge(long rowsMin) {
+        return large.values().stream().anyMatch(rows -> rows.rowCount() >= rowsMin);
+    }
+
+    /// About how many rows a relation has; 0 unless it is a stream.
+    long streamedRows(String relation) {
+        var fetched = large.get(relation);
+        var joined = merged.get(relation);
+        if (fetched != null) {
+            return fetched.rowCount();
+        }
+        return joined == null ? 0 : joined.rows().leftRowCount();
+    }
+
+    /// See [FetchedRows#map].
+    Optional<MappedRows> map(String relation, List<String> columns) throws InterruptedException {
+        var rows = large.get(relation);
+        return rows == null ? Optional.empty() : session.run(() -> rows.map(columns));
     }
 
     private boolean store(FetchedRows rows) throws SQLException, IOException {
@@ -122,7 +171,7 @@ final class FetchedRelations {
     /// @param sql as DuckDB has printed it
     /// @return what to run
     String prepare(String sql) throws InterruptedException {
-        if (!large.isEmpty()) {
+        if (!large.isEmpty() || !merged.isEmpty()) {
             var reads = TableReads.of(SqlAst.parse(session, sql));
             var _ = session.run(() -> prepare(reads));
         }
@@ -136,6 +185,19 @@ final class FetchedRelations {
                 rows.stream(reads.hasSeveral());
             } else if (reads.isRead(rows.relation())) {
                 var _ = store(rows);
+            }
+        }
+        for (var join : merged.entrySet()) {
+            if (reads.isRead(join.getKey())) {
+                var rows = join.getValue().rows();
+                var readers =
+                        rows.read(session.threadCount(), session.allocator(), session::isCancelled);
+                var _ =
+                        createView(
+                                join.getKey(),
+                                join.getValue().items(),
+                                readers,
+                                rows.leftRowCount());
             }
         }
         return true;

@@ -1,12 +1,9 @@
 package terrane.query.execute;
 
-import org.apache.arrow.c.ArrowArrayStream;
-import org.apache.arrow.c.Data;
 import org.apache.arrow.vector.ipc.ArrowReader;
 
-import terrane.core.Quoting;
 import terrane.duckdb.DuckSession;
-import terrane.duckdb.StreamEstimate;
+import terrane.query.execute.merge.MappedRows;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -14,8 +11,9 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
 import java.util.SequencedMap;
-import java.util.stream.Collectors;
 
 /// The rows that datanodes send for one relation of a query. DuckDB reads many rows several times
 /// faster as a stream than it can copy them into a table (decision 0104).
@@ -99,14 +97,15 @@ final class FetchedRows {
 
     /// Within a step: makes the relation a table. Nothing else may be called afterwards.
     void store() throws SQLException, IOException {
-        session.execute("CREATE TEMP TABLE %s AS %s".formatted(relation, select(items(true))));
+        session.execute("CREATE TEMP TABLE %s AS %s".formatted(relation, streams().selectItems()));
         discard();
     }
 
     /// The same for a table that exists, and has the columns of the parts instead of any items.
     boolean insert() throws SQLException, IOException {
         if (rowCount > 0) {
-            session.execute("INSERT INTO temp.main.%s %s".formatted(relation, select("*")));
+            session.execute(
+                    "INSERT INTO temp.main.%s %s".formatted(relation, streams().select("*")));
         }
         discard();
         return true;
@@ -122,42 +121,39 @@ final class FetchedRows {
     ///
     /// @param needsEstimate whether that statement may have a join
     void stream(boolean needsEstimate) throws SQLException, IOException {
-        String estimate = " UNION ALL " + StreamEstimate.branch(items(false), rowCount);
-        session.execute(
-                "CREATE TEMP VIEW %s AS %s%s"
-                        .formatted(relation, select(items(true)), needsEstimate ? estimate : ""));
+        streams().createView(rowCount, needsEstimate);
     }
 
-    /// A query that can run once. DuckDB gives each stream only one thread, so there are several.
-    private String select(String columns) throws SQLException, IOException {
-        var selects = new ArrayList<String>();
+    private StreamedRows streams() throws IOException {
+        var readers = new ArrayList<ArrowReader>();
         boolean areSmall = partCount > 1 && sizeBytes / partCount <= JOINED_BYTES_MAX;
         for (var spool : spools.values()) {
             for (var parts : spool.read(session.threadCount())) {
-                var reader = areSmall ? JoinedBatches.of(parts, session.allocator()) : parts;
-                var stream = session.keep(ArrowArrayStream.allocateNew(session.allocator()));
-                Data.exportArrayStream(session.allocator(), reader, stream);
-                session.<AutoCloseable>keep(stream::release); // unless DuckDB has taken it
-                String view = relation + "_" + selects.size();
-                session.connection().registerArrowStream(view, stream);
-                selects.add("SELECT %s FROM %s".formatted(columns, view));
+                readers.add(areSmall ? JoinedBatches.of(parts, session.allocator()) : parts);
             }
         }
-        return selects.isEmpty()
-                ? "SELECT %s LIMIT 0".formatted(items(false))
-                : String.join(" UNION ALL ", selects);
+        return new StreamedRows(session, relation, items, readers);
     }
 
-    private String items(boolean hasRows) {
+    /// Within a step: some of its items, for a merge.
+    ///
+    /// @return empty unless all parts have these, in the same types
+    Optional<MappedRows> map(List<String> names) throws IOException {
+        var places = names.stream().map(this::place).toList();
+        // DuckDB gives other names to items that differ only in their case.
+        boolean areRenamed =
+                items.stream().map(item -> item.name().toLowerCase(Locale.ROOT)).distinct().count()
+                        < items.size();
+        return areRenamed || hasSeveralSchemas() || places.stream().anyMatch(place -> place < 0)
+                ? Optional.empty()
+                : spools.firstEntry().getValue().map(places);
+    }
+
+    private int place(String name) {
         return items.stream()
-                .map(item ->
-                        "%s::%s AS %s"
-                                .formatted(
-                                        hasRows && item.place() >= 0
-                                                ? "#" + (item.place() + 1)
-                                                : "NULL",
-                                        item.duckType(),
-                                        Quoting.name(item.name())))
-                .collect(Collectors.joining(", "));
+                .filter(item -> item.name().equals(name))
+                .mapToInt(Item::place)
+                .findFirst()
+                .orElse(-1);
     }
 }

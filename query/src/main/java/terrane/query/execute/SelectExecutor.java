@@ -62,9 +62,9 @@ public final class SelectExecutor {
         long deadline = database.clock().nanosAfter(atMost);
         try (var session = database.session(deadline)) {
             var relations = load(session, plan, tables, source, virtual);
-            var results =
-                    new Results(session, () -> relations.prepare(plan.sql()), () -> true, sink);
-            var _ = relations.run(plan.sql(), results::read);
+            String sql = new MergeJoins(session, relations, sink::note).apply(plan.sql());
+            var results = new Results(session, () -> relations.prepare(sql), () -> true, sink);
+            var _ = relations.run(sql, results::read);
         }
     }
 

@@ -42,6 +42,9 @@ public interface RowSink {
     /// @throws terrane.core.TerraneException if the client has gone
     void flush();
 
+    /// Says how a part of the query runs, for `EXPLAIN ANALYZE`.
+    default void note(String text) {}
+
     /// The result is complete.
     void end();
 

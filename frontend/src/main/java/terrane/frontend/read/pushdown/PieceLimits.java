@@ -50,7 +50,8 @@ public record PieceLimits(long rowsMax, Set<Limit> limits, boolean takesPeriods)
         // values of a tag.
         long rowsMax =
                 select.isNarrowedLate() || select.hasWindows() ? NARROWED_ROWS_MAX : ROWS_MAX;
-        return new PieceLimits(rowsMax, Set.of(), false)
+        // For `ASOF`, the frontend merges the rows faster than a datanode sorts them.
+        return new PieceLimits(select.hasNearestRows() ? Long.MAX_VALUE : rowsMax, Set.of(), false)
                 .with(Limit.WINDOW_ROWS, select.leavesWindows())
                 .with(Limit.GROUPS, hasOneReader || select.pieces().size() > 1);
     }

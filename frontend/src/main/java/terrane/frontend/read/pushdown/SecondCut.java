@@ -39,6 +39,9 @@ public record SecondCut(Cutter cutter) {
         if (tried == ScanAbility.SORTED_GROUPS && refusal != MANY_ROWS) {
             return withoutGroups(cutter.cut(ScanAbility.LOOKUPS).filter(CutSelect::hasWindows));
         }
+        if (tried == ScanAbility.BUCKETS && refusal == MANY_GROUPS && first.pieces().size() > 1) {
+            return withoutGroups(cutter.cut(ScanAbility.LOOKUPS));
+        }
         if (!tried.isFirstCut()) {
             return Optional.of(ScanAbility.BASIC).filter(_ -> tried == ScanAbility.TOTALS);
         }

@@ -203,7 +203,7 @@ public final class SelectCutter {
                     .flatMap(Trees::parts)
                     .filter(Trees::isInSubquery)
                     .forEach(each -> listOnce(each.subquery()));
-            new SemiJoins(query, scans, binder).rewrite();
+            new SemiJoins(query, scans, binder, ability).rewrite();
             var filters = new JoinFilters(query, scans, scopes.getLast());
             parts.addFilters(filters.ofJoins());
             parts.addFilters(filters.ofDependents());

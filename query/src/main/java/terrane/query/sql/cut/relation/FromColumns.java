@@ -14,7 +14,7 @@ public record FromColumns(List<Entry> entries) {
     /// @param relation empty for the key of USING, and in a subquery without a name
     /// @param isHidden whether only its relation's name reaches it, as behind such a key
     public record Entry(String relation, String name, boolean isHidden) {
-        Expr reference() {
+        public Expr reference() {
             return Expr.column(relation.isEmpty() ? List.of(name) : List.of(relation, name));
         }
     }

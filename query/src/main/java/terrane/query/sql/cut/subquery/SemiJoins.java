@@ -8,6 +8,7 @@ import terrane.query.sql.cut.join.JoinFilter;
 import terrane.query.sql.cut.relation.Comparison;
 import terrane.query.sql.cut.relation.FlatRelation;
 import terrane.query.sql.cut.relation.JoinTree;
+import terrane.query.sql.cut.relation.ScanAbility;
 import terrane.query.sql.cut.relation.Trees;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.Expr.Kind;
@@ -45,6 +46,7 @@ public final class SemiJoins {
     private final QueryNode select;
     private final Map<String, TableScan> scans;
     private final Binder binder;
+    private final ScanAbility ability;
 
     /// A subquery of one table.
     ///
@@ -53,7 +55,9 @@ public final class SemiJoins {
     private record Inner(
             QueryNode query, FlatRelation table, List<Expr> own, List<Expr> correlated) {}
 
-    public SemiJoins(QueryNode select, Map<String, TableScan> scans, Binder binder) {
+    public SemiJoins(
+            QueryNode select, Map<String, TableScan> scans, Binder binder, ScanAbility ability) {
+        this.ability = ability;
         this.select = select;
         this.scans = scans;
         this.binder = binder;
@@ -77,7 +81,7 @@ public final class SemiJoins {
         boolean isChanged = false;
         for (var query : queries.reversed()) {
             if (query.kind() == QueryNode.Kind.SELECT_NODE) {
-                isChanged |= new SemiJoins(query, scans, binder).rewrite(true);
+                isChanged |= new SemiJoins(query, scans, binder, ScanAbility.BASIC).rewrite(true);
             }
         }
         return isChanged ? Optional.of(root) : Optional.empty();
@@ -129,8 +133,15 @@ public final class SemiJoins {
         if (hasExtreme) {
             values.node().put("aggregate_handling", "FORCE_AGGREGATES"); // GROUP BY ALL
         }
-        join(type, hasExtreme ? values : Trees.distinct(values), conditions);
+        boolean keepsRows = ability == ScanAbility.UNGROUPED && hasTime(keys, inner.get().table());
+        join(type, hasExtreme || keepsRows ? values : Trees.distinct(values), conditions);
         return true;
+    }
+
+    private static boolean hasTime(List<Expr> keys, FlatRelation table) {
+        var time = Optional.of(table.scan().table().schema().timeIndex());
+        return keys.stream()
+                .anyMatch(key -> table.resolveColumns(key).flatMap(table::stored).equals(time));
     }
 
     /// If one column of numbers or times is in an inequality and all others are in equalities, its
