@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 
 /// Some columns of the batches of Arrow in a file, which are read where they lie.
 public final class MappedRows {
@@ -35,6 +36,11 @@ public final class MappedRows {
                     ArrowTypeID.Utf8,
                     ArrowTypeID.Binary);
 
+    /// See [#noteRead].
+    private static final long UNLOAD_ROWS = 1 << 22;
+
+    private final MemorySegment messages;
+    private final AtomicLong readRows = new AtomicLong();
     private final List<ArrowType> types;
     private final List<Batch> batches;
 
@@ -44,7 +50,8 @@ public final class MappedRows {
         }
     }
 
-    private MappedRows(List<ArrowType> types, List<Batch> batches) {
+    private MappedRows(MemorySegment messages, List<ArrowType> types, List<Batch> batches) {
+        this.messages = messages;
         this.types = types;
         this.batches = batches;
     }
@@ -70,7 +77,8 @@ public final class MappedRows {
             batches.add(new Batch(Math.toIntExact(header.length()), wanted));
             at += length + message.bodyLength();
         }
-        return Optional.of(new MappedRows(places.stream().map(all::get).toList(), batches));
+        return Optional.of(
+                new MappedRows(messages, places.stream().map(all::get).toList(), batches));
     }
 
     private static boolean isFlat(Field field) {
@@ -126,6 +134,15 @@ public final class MappedRows {
         return batches.stream().mapToLong(Batch::rowCount).sum();
     }
 
+    /// Now and then leaves the pages of the file to the kernel's cache again. Otherwise all would
+    /// count as memory of this process. Safe from any thread.
+    void noteRead(int rowCount) {
+        long after = readRows.addAndGet(rowCount);
+        if (after / UNLOAD_ROWS > (after - rowCount) / UNLOAD_ROWS && messages.isMapped()) {
+            messages.unload();
+        }
+    }
+
     /// The bytes of a column's longest value.
     int lengthMax(int place) {
         if (!isVariable(type(place))) {
@@ -137,6 +154,7 @@ public final class MappedRows {
             for (int row = 0; row < batch.rowCount(); row++) {
                 most = Math.max(most, column.length(row));
             }
+            noteRead(batch.rowCount());
         }
         return most;
     }

@@ -125,7 +125,10 @@ public final class MergedRows {
                     if (isCancelled.getAsBoolean()) {
                         throw new CancellationException();
                     }
-                    matcher = new RowMatcher(index, batches.next(), into.left(), into.right());
+                    var batch = batches.next();
+                    left.noteRead(batch.rowCount());
+                    right.noteRead(batch.rowCount()); // mostly about as many
+                    matcher = new RowMatcher(index, batch, into.left(), into.right());
                 }
                 matcher.pick();
             }

@@ -86,6 +86,7 @@ public final class RunIndex {
             row = end;
         }
         rowCount += batch.rowCount();
+        rows.noteRead(batch.rowCount());
     }
 
     private List<Run> runsOf(ByteBuffer key) {
