@@ -79,7 +79,8 @@ final class ArrowRows implements AutoCloseable {
                 rows.add(columns.get(i), values.get(i));
             }
             var root = new VectorSchemaRoot(rows.fields, rows.vectors, count);
-            var out = new ByteArrayOutputStream(HEAD_BYTES + VALUE_BYTES * columns.size() * count);
+            int bytes = rows.vectors.stream().mapToInt(FieldVector::getBufferSize).sum();
+            var out = new ByteArrayOutputStream(HEAD_BYTES + bytes);
             try (var writer =
                     new ArrowStreamWriter(root, rows.dictionaries, Channels.newChannel(out))) {
                 writer.start();
