@@ -95,6 +95,8 @@ public final class OrdinaryQueries {
             as-of: SELECT avg(a.usage_user - b.usage_user) FROM %1$s a ASOF JOIN %1$s b ON \
               a.hostname = b.hostname AND a.greptime_timestamp > b.greptime_timestamp WHERE \
               a.usage_user > 99 AND a.usage_system > 99
+            as-of-all: SELECT avg(a.usage_user - b.usage_system) FROM %1$s a ASOF JOIN %1$s b ON \
+              a.hostname = b.hostname AND a.greptime_timestamp > b.greptime_timestamp
             after-peaks: SELECT c.region, avg(c.usage_idle) FROM (SELECT hostname, \
               min(greptime_timestamp) AS peak FROM %1$s WHERE usage_user > 90 GROUP BY 1) p JOIN \
               %1$s c ON c.hostname = p.hostname AND c.greptime_timestamp BETWEEN peak AND peak + \
