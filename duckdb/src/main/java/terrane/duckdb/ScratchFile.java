@@ -92,6 +92,7 @@ public final class ScratchFile implements Closeable {
     }
 
     /// All that it has now. Any thread may read that until the file is closed.
+    @SuppressWarnings("MustBeClosedChecker") // with the file
     public MemorySegment map() throws IOException {
         mappings = mappings == null ? Arena.ofShared() : mappings;
         return channel.map(FileChannel.MapMode.READ_ONLY, 0, channel.size(), mappings);

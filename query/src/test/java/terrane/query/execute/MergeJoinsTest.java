@@ -31,27 +31,29 @@ import java.util.Random;
 class MergeJoinsTest {
     private static final String MERGED = "the frontend merges a join by time";
 
+    private DuckDatabase database;
+
     /// Series in two stretches of time, as of two files, with gaps, repeated times and nulls. The
     /// fields depend only on host and time, so it does not matter which of equal times ASOF takes.
     /// The last column makes the rows large.
-    private static final String ROWS =
-            """
-            SELECT host, core, ts::%3$s AS ts, nullif(h %% 7, 0)::BIGINT AS %1$s_n,
-                   (h %% 1000) / 8 AS %1$s_x, nullif(h %% 3, 0) = 1 AS %1$s_b,
-                   nullif(repeat('ü', (h %% 4)::INT), 'ü') AS %1$s_s,
-                   (h %% 99999 / 100)::DECIMAL(9, 2) AS %1$s_d, repeat('.', 500) AS %1$s_pad
-            FROM (SELECT *, hash(host, ts, %2$d) AS h FROM (
-              SELECT [NULL, '', 'a', 'aa', 'aaa', 'b', 'host_10', 'host_11'][1 + s // 2] AS host,
-                     (s %% 2)::%4$s AS core, s, i,
-                     CASE WHEN hash(s, i, %2$d) %% 97 > 0 THEN make_timestamp_ns(
-                       (i - 300 - (hash(s, i, %2$d, 1) %% 9 = 0)::INT) * 3000000000
-                       + (hash(s, %2$d) %% 3 = 0)::INT * 1000000500) END AS ts
-              FROM range(16) a(s), range(900) b(i)
-              WHERE hash(s, %2$d, 2) %% 9 > 0 AND hash(s, i // (1 + s * 2), %2$d) %% 5 > 0))
-            ORDER BY i >= 500, s, i
-            """;
-
-    private DuckDatabase database;
+    private static String rows(String name, int seed, String timeType, String coreType) {
+        return """
+        SELECT host, core, ts::%3$s AS ts, nullif(h %% 7, 0)::BIGINT AS %1$s_n,
+               (h %% 1000) / 8 AS %1$s_x, nullif(h %% 3, 0) = 1 AS %1$s_b,
+               nullif(repeat('ü', (h %% 4)::INT), 'ü') AS %1$s_s,
+               (h %% 99999 / 100)::DECIMAL(9, 2) AS %1$s_d, repeat('.', 500) AS %1$s_pad
+        FROM (SELECT *, hash(host, ts, %2$d) AS h FROM (
+          SELECT [NULL, '', 'a', 'aa', 'aaa', 'b', 'host_10', 'host_11'][1 + s // 2] AS host,
+                 (s %% 2)::%4$s AS core, s, i,
+                 CASE WHEN hash(s, i, %2$d) %% 97 > 0 THEN make_timestamp_ns(
+                   (i - 300 - (hash(s, i, %2$d, 1) %% 9 = 0)::INT) * 3000000000
+                   + (hash(s, %2$d) %% 3 = 0)::INT * 1000000500) END AS ts
+          FROM range(16) a(s), range(900) b(i)
+          WHERE hash(s, %2$d, 2) %% 9 > 0 AND hash(s, i // (1 + s * 2), %2$d) %% 5 > 0))
+        ORDER BY i >= 500, s, i
+        """
+                .formatted(name, seed, timeType, coreType);
+    }
 
     @BeforeAll
     void open(@TempDir Path spill) {
@@ -216,7 +218,7 @@ class MergeJoinsTest {
 
         private void fetch(String name, String timeType, String coreType)
                 throws InterruptedException {
-            String sql = ROWS.formatted(name, 1000 * seed + name.charAt(0), timeType, coreType);
+            String sql = rows(name, 1000 * seed + name.charAt(0), timeType, coreType);
             var items = new ArrayList<FetchedRows.Item>();
             for (var column : cells("DESCRIBE " + sql)) {
                 items.add(new FetchedRows.Item(column.get(0), column.get(1), items.size()));

@@ -3,7 +3,7 @@ package terrane.query.execute.merge;
 import org.jspecify.annotations.Nullable;
 
 import terrane.query.execute.merge.MappedRows.Batch;
-import terrane.query.plan.MergeJoin.Key;
+import terrane.query.plan.MergeJoin;
 
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
@@ -17,7 +17,7 @@ final class KeySpans {
 
     private static final int NULL_LENGTH = -1;
 
-    private final List<Key> keys;
+    private final List<MergeJoin.Key> keys;
     private final int rowCount;
     private final MappedColumn[] columns;
 
@@ -25,7 +25,7 @@ final class KeySpans {
     private final int[] ends;
 
     /// @param place gives that of a key in the batch
-    KeySpans(Batch batch, List<Key> keys, ToIntFunction<Key> place) {
+    KeySpans(Batch batch, List<MergeJoin.Key> keys, ToIntFunction<MergeJoin.Key> place) {
         this.keys = keys;
         this.rowCount = batch.rowCount();
         this.columns =

@@ -2,7 +2,7 @@ package terrane.query.sql.merge;
 
 import static terrane.query.plan.OtherQueryException.unless;
 
-import terrane.query.plan.MergeJoin.Key;
+import terrane.query.plan.MergeJoin;
 import terrane.query.plan.MergeJoin.Match;
 import terrane.query.sql.cut.relation.JoinTree;
 import terrane.query.sql.cut.relation.Trees;
@@ -41,10 +41,10 @@ final class JoinConditions {
 
     private final JoinSide left;
     private final JoinSide right;
-    private final List<Key> keys = new ArrayList<>();
+    private final List<MergeJoin.Key> keys = new ArrayList<>();
     private final List<Expr> taken = new ArrayList<>();
     private final List<Expr> ofJoin;
-    private Optional<Key> time = Optional.empty();
+    private Optional<MergeJoin.Key> time = Optional.empty();
     private Match match = Match.EQUAL;
 
     /// @param written empty for a column of USING
@@ -136,7 +136,7 @@ final class JoinConditions {
             return false;
         }
         var key =
-                new Key(
+                new MergeJoin.Key(
                         left.add(leftType.equals(type) ? pair.left() : pair.left().cast(type)),
                         right.add(rightType.equals(type) ? pair.right() : pair.right().cast(type)),
                         pair.matchesNull());
@@ -159,11 +159,11 @@ final class JoinConditions {
                 .findFirst();
     }
 
-    List<Key> keys() {
+    List<MergeJoin.Key> keys() {
         return keys;
     }
 
-    Key time() {
+    MergeJoin.Key time() {
         return time.orElseThrow();
     }
 
