@@ -74,11 +74,9 @@ final class WriteBundle {
             return List.of(alone.send(0));
         }
         var results = new AtomicReferenceArray<R>(regions.size());
-        Inserter.Sending<Integer, Boolean> sendAlone =
-                place -> results.compareAndSet(place, null, alone.send(place));
-        Finishing<Boolean> finish =
-                (place, sender) ->
-                        results.compareAndSet(place, null, finishing.finish(place, sender));
+        Inserter.Sending<Integer, R> sendAlone = place -> note(results, place, alone.send(place));
+        Finishing<R> finish =
+                (place, sender) -> note(results, place, finishing.finish(place, sender));
         var tasks = new ArrayList<Task>();
         var bundled = new BitSet();
         for (var bundle : of(regions, dependencies)) {
@@ -99,6 +97,11 @@ final class WriteBundle {
                             return true;
                         });
         return IntStream.range(0, regions.size()).mapToObj(results::get).toList();
+    }
+
+    private static <R> R note(AtomicReferenceArray<R> results, int place, R result) {
+        results.set(place, result);
+        return result;
     }
 
     /// Finds the regions of a request that can share a message.
