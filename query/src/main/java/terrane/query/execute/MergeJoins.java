@@ -35,7 +35,7 @@ final class MergeJoins {
     /// With fewer rows on its left side, DuckDB's `ASOF`, which sorts both sides, is as fast.
     private static final long ROWS_MIN = 1 << 18;
 
-    /// For a hash join that holds unless both sides have so many times more.
+    /// Its hash join is as fast unless both sides have so many times that.
     private static final int HASH_FACTOR = 4;
 
     /// As DuckDB prints them.

@@ -135,6 +135,8 @@ class MergeJoinsTest {
                                     + " = b.ts",
                             "SELECT * EXCLUDE (l_pad) FROM $l RIGHT JOIN $m USING (ts, core, host)",
                             "SELECT count(*) FROM $l a ASOF JOIN $r b USING (host, ts)",
+                            "SELECT list_transform([{'core': 7::BIGINT}], lambda b: b.core) v,"
+                                    + " b.core FROM $l a JOIN $r b USING (host, ts)",
                             "SELECT host, sum(a.l_n - b.r_n) FROM $l a JOIN $r b USING (host, ts)"
                                     + " GROUP BY a.host ORDER BY ALL",
                             "SELECT b.host, l_n AS r_n, count(*) FROM $l a LEFT JOIN $r b USING"
@@ -181,6 +183,8 @@ class MergeJoinsTest {
                             "SELECT count(*) FROM $l a JOIN $r b ON a.l_d = b.r_d AND a.ts IS NOT"
                                     + " DISTINCT FROM b.ts",
                             "SELECT max(COLUMNS('_n')) FROM $l JOIN $r USING (host, ts)",
+                            "SELECT 1 FROM $l a JOIN $r b ON a.host = b.host AND l_x = r_x WHERE"
+                                    + " a.ts = b.ts USING SAMPLE 0 ROWS",
                             "SELECT #4 FROM $l JOIN $r USING (host, ts)",
                             "SELECT b FROM $l a JOIN $r b USING (host, ts)",
                             "SELECT v FROM $l JOIN (SELECT host, ts, [r_n] v FROM $r) USING (host,"

@@ -64,6 +64,7 @@ final class JoinConditions {
         boolean isInner = isInner(join);
         boolean takesWhere =
                 !join.hasKeys()
+                        && !select.node().has("sample") // which is drawn before WHERE
                         && select.from()
                                 .withParts()
                                 .filter(part -> part.withParts().anyMatch(join::isAt))

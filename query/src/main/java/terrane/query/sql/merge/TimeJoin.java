@@ -25,8 +25,8 @@ public record TimeJoin(JoinSide left, JoinSide right, MergeJoin merge, List<Stri
     /// Those that Arrow carries without a loss, and without nesting.
     private static final Pattern CARRIED_TYPE =
             Pattern.compile(
-                    "BOOLEAN|U?(?:TINYINT|SMALLINT|INTEGER|BIGINT)|FLOAT|DOUBLE|DECIMAL\\([0-9,]+\\)|DATE|TIMESTAMP[A-Z_"
-                        + " ]*|VARCHAR|JSON|BLOB");
+                    "BOOLEAN|U?(?:TINYINT|SMALLINT|INTEGER|BIGINT)|FLOAT|DOUBLE|DECIMAL[(0-9,)]+"
+                            + "|DATE|TIMESTAMP[A-Z_ ]*|VARCHAR|JSON|BLOB");
 
     /// A join in the FROM clause of a SELECT.
     public record Place(QueryNode select, RelationNode join) {
