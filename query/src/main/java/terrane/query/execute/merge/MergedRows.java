@@ -90,7 +90,7 @@ public final class MergedRows {
         private @Nullable Picks picks;
         private @Nullable RowMatcher matcher;
 
-        private record Picks(PickedRows left, PickedRows right) {}
+        private record Picks(SideRows left, SideRows right) {}
 
         Reader(Iterator<Batch> batches, BufferAllocator allocator, BooleanSupplier isCancelled) {
             super(allocator);
@@ -104,7 +104,7 @@ public final class MergedRows {
             // Most readers only show DuckDB their schema.
             var own =
                     picks == null
-                            ? new Picks(new PickedRows(batchRows), new PickedRows(batchRows))
+                            ? new Picks(new SideRows(batchRows), new SideRows(batchRows))
                             : picks;
             picks = own;
             pick(own);

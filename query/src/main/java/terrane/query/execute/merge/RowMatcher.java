@@ -16,8 +16,8 @@ final class RowMatcher {
     private final Batch batch;
     private final MappedColumn times;
     private final KeySpans spans;
-    private final PickedRows left;
-    private final PickedRows right;
+    private final SideRows left;
+    private final SideRows right;
     private int row;
     private int spanEnd;
 
@@ -28,7 +28,7 @@ final class RowMatcher {
     private int pausedLayer = -1;
 
     /// @param left gets a row for each that `right` gets
-    RowMatcher(RunIndex index, Batch batch, PickedRows left, PickedRows right) {
+    RowMatcher(RunIndex index, Batch batch, SideRows left, SideRows right) {
         this.join = index.join();
         this.index = index;
         this.batch = batch;

@@ -13,7 +13,7 @@ import java.lang.foreign.ValueLayout;
 import java.util.List;
 
 /// The rows that one side of a join has in a batch of the result. Neighbours are copied together.
-final class PickedRows {
+final class SideRows {
     /// Of each stretch of neighbours; null for rows of nulls.
     private final @Nullable Batch[] batches;
 
@@ -22,7 +22,7 @@ final class PickedRows {
     private int stretches;
     private int rowCount;
 
-    PickedRows(int rowsMax) {
+    SideRows(int rowsMax) {
         this.batches = new Batch[rowsMax];
         this.firsts = new int[rowsMax];
         this.counts = new int[rowsMax];
