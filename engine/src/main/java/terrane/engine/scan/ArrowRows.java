@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Writes rows as an Arrow IPC stream. Where there are many, tags go as a dictionary and two bytes
 /// for each row: neighbouring rows mostly are of one series.
@@ -79,7 +80,10 @@ final class ArrowRows implements AutoCloseable {
                 rows.add(columns.get(i), values.get(i));
             }
             var root = new VectorSchemaRoot(rows.fields, rows.vectors, count);
-            int bytes = rows.vectors.stream().mapToInt(FieldVector::getBufferSize).sum();
+            int bytes =
+                    Stream.concat(rows.vectors.stream(), rows.distinct.stream())
+                            .mapToInt(FieldVector::getBufferSize)
+                            .sum();
             var out = new ByteArrayOutputStream(HEAD_BYTES + bytes);
             try (var writer =
                     new ArrowStreamWriter(root, rows.dictionaries, Channels.newChannel(out))) {
