@@ -28,7 +28,7 @@ public final class PartialFunctions {
 
     static void register(Connection c) throws SQLException {
         new Signature("__covariance_of_text", DOUBLE, VARCHAR, DOUBLE)
-                .register(c, row -> covariance(numbers(row.text(0)), row.real(1)));
+                .register(c, row -> inRange(covariance(numbers(row.text(0)), row.real(1))));
         new Signature("__mode_of_text", UBIGINT, VARCHAR).register(c, row -> mode(row.text(0)));
         for (var method : List.of(Percentile.Method.CONTINUOUS, Percentile.Method.DISCRETE)) {
             register(
@@ -126,7 +126,8 @@ public final class PartialFunctions {
     /// @param parts of each a count above 0, two means, and the sum of the products of the
     ///   deviations from them
     /// @param less 1 for a sample, 0 for a population
-    private static @Nullable Double covariance(double[] parts, double less) {
+    /// @return NaN if it is out of range
+    public static @Nullable Double covariance(double[] parts, double less) {
         double count = 0;
         double x = 0;
         double y = 0;
@@ -139,9 +140,16 @@ public final class PartialFunctions {
             count += parts[i];
         }
         if (!Double.isFinite(products)) {
-            throw Arguments.refused("a variance is out of range");
+            return Double.NaN;
         }
         return count > less ? products / (count - less) : null;
+    }
+
+    private static @Nullable Double inRange(@Nullable Double covariance) {
+        if (covariance != null && covariance.isNaN()) {
+            throw Arguments.refused("a variance is out of range");
+        }
+        return covariance;
     }
 
     /// @param parts of each a value, and how often it occurs

@@ -134,7 +134,7 @@ public final class ExplainExecutor {
                             + " them on";
             case PUSHDOWN ->
                     "the leader of each region computes pieces without DuckDB, and the frontend"
-                            + " runs the rest in DuckDB";
+                            + " runs the rest";
             case INTERVALS ->
                     "the statement runs for one interval of time after the other, until its LIMIT"
                             + " has all rows";

@@ -6,15 +6,19 @@ import terrane.duckdb.DuckDatabase;
 import terrane.duckdb.DuckSession;
 import terrane.query.plan.CutSelect;
 import terrane.query.result.RowSink;
+import terrane.query.sql.rest.SmallRests;
 
 import java.time.Duration;
 
-/// Runs a [CutSelect]: has its pieces computed, and runs the rest in DuckDB.
+/// Runs a [CutSelect]: has its pieces computed, and runs the rest, in DuckDB unless it is small and
+/// simple.
 public final class CutExecutor {
     private final DuckDatabase database;
     private final GroupPasses passes;
+    private final SmallRests rests;
 
-    CutExecutor(DuckDatabase database, GroupPasses passes) {
+    CutExecutor(DuckDatabase database, GroupPasses passes, SmallRests rests) {
+        this.rests = rests;
         this.passes = passes;
         this.database = database;
     }
@@ -34,7 +38,7 @@ public final class CutExecutor {
     }
 
     /// @return false if a percentile is not exact yet; the sink has got nothing then
-    private static boolean tryRound(
+    private boolean tryRound(
             CutSelect select,
             DuckSession session,
             RankRounds source,
@@ -49,6 +53,9 @@ public final class CutExecutor {
             if (!source.isExact()) {
                 return false;
             }
+            if (trySmallRest(select, session, relations, sink)) {
+                return true;
+            }
             String sql = new MergeJoins(session, relations, sink::note).apply(select.sql());
             var results = new Results(session, () -> relations.prepare(sql), source::isExact, sink);
             return relations.run(sql, rest -> session.withEnoughMemory(_ -> results.read(rest)));
@@ -59,6 +66,30 @@ public final class CutExecutor {
             // A near value may fail where the exact one does not, as in `ln(median(v))`.
             return false;
         }
+    }
+
+    /// @return false if DuckDB must run the rest; the sink has got nothing then
+    private boolean trySmallRest(
+            CutSelect select, DuckSession session, FetchedRelations relations, RowSink sink)
+            throws InterruptedException {
+        String relation = select.pieces().getFirst().relation();
+        var rows = relations.lentRows(relation).filter(_ -> select.pieces().size() == 1);
+        if (rows.isEmpty()) {
+            return false;
+        }
+        var found =
+                session.withEnoughMemory(
+                        _ -> rests.find(session, select.sql(), relation, rows.get()));
+        if (found.query().isEmpty()) {
+            sink.note("DuckDB runs the rest: " + found.reason());
+            return false;
+        }
+        boolean isDone = found.query().get().tryRun(rows.get(), session.allocator(), sink);
+        sink.note(
+                isDone
+                        ? "the frontend computes the rest without DuckDB"
+                        : "DuckDB runs the rest: its values are many or unusual");
+        return isDone;
     }
 
     /// @return false if there is no guess, or it was wrong

@@ -6,6 +6,7 @@ import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.duckdb.DuckErrors;
 import terrane.duckdb.DuckSession;
+import terrane.duckdb.LentRows;
 import terrane.query.execute.merge.MappedRows;
 import terrane.query.execute.merge.MergedRows;
 import terrane.query.sql.pass.HeldValues;
@@ -34,6 +35,7 @@ final class FetchedRelations {
     private final DuckSession session;
     private final GroupPasses passes;
     private final Map<String, String> lent = new HashMap<>();
+    private final Map<String, LentRows> lentRows = new HashMap<>();
 
     /// Those that no statement has needed as a table yet.
     private final Map<String, FetchedRows> large = new HashMap<>();
@@ -54,16 +56,22 @@ final class FetchedRelations {
         this.session = session;
     }
 
-    /// @param replacement see [DuckSession#lend]
-    void lend(String relation, String replacement) {
+    void lend(String relation, LentRows rows) {
         large.remove(relation);
-        lent.put(relation, replacement);
+        lent.put(relation, session.lend(rows));
+        lentRows.put(relation, rows);
+    }
+
+    /// @return empty unless the relation has few rows
+    Optional<LentRows> lentRows(String relation) {
+        return Optional.ofNullable(lentRows.get(relation));
     }
 
     /// Call it after the last row. The rows replace any earlier ones of their relation.
     void add(FetchedRows rows) throws InterruptedException {
         var _ = session.useAllThreads();
         lent.remove(rows.relation());
+        lentRows.remove(rows.relation());
         rowCounts.put(rows.relation(), Math.max(rows.rowCount(), rows.sizeBytes() / ROW_BYTES));
         if (rows.isLarge()) {
             large.put(rows.relation(), rows);

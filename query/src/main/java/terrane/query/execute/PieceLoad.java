@@ -72,7 +72,7 @@ final class PieceLoad {
     void end(FetchedRelations relations) throws InterruptedException {
         var few = rows.sizeBytes() <= LENT_BYTES_MAX ? copy() : Optional.<LentRows>empty();
         if (few.isPresent()) {
-            relations.lend(rows.relation(), session.lend(few.get()));
+            relations.lend(rows.relation(), few.get());
         } else {
             relations.add(rows);
         }

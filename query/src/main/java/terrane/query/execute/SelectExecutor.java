@@ -17,6 +17,7 @@ import terrane.query.result.QueryResult;
 import terrane.query.result.ResultVectors;
 import terrane.query.result.RowSink;
 import terrane.query.sql.distribute.DistributedSelect;
+import terrane.query.sql.rest.SmallRests;
 import terrane.query.sql.system.InformationSchemaRows;
 import terrane.query.sql.system.InformationSchemaSource;
 
@@ -38,6 +39,7 @@ public final class SelectExecutor {
 
     private final DuckDatabase database;
     private final GroupPasses passes = new GroupPasses();
+    private final SmallRests rests = new SmallRests();
 
     public SelectExecutor(DuckDatabase database) {
         this.database = database;
@@ -163,7 +165,7 @@ public final class SelectExecutor {
     }
 
     public CutExecutor cuts() {
-        return new CutExecutor(database, passes);
+        return new CutExecutor(database, passes, rests);
     }
 
     /// Where the rows of queries are kept.

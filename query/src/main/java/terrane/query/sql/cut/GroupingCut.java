@@ -124,7 +124,7 @@ final class GroupingCut {
                 changes,
                 filter.reason()
                         .map(reason -> "DuckDB tests a condition for each group: " + reason)
-                        .orElse("DuckDB combines its groups"),
+                        .orElse("the frontend combines its groups"),
                 Optional.empty());
     }
 

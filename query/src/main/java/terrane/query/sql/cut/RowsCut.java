@@ -77,7 +77,7 @@ final class RowsCut {
                 List.of(),
                 builder.lateConstants(),
                 filter.changes(),
-                top.isPresent() ? "DuckDB takes the first of these rows" : reasons.getFirst(),
+                top.isPresent() ? "the frontend takes the first of these rows" : reasons.getFirst(),
                 guess);
     }
 
