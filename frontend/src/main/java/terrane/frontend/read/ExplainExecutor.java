@@ -270,7 +270,7 @@ public final class ExplainExecutor {
                                                 each.getKey()
                                                         + " is not possible: "
                                                         + each.getValue()),
-                                result.notes.stream())
+                                result.notes.stream().distinct())
                         .collect(Collectors.joining("; "));
         return Arrays.asList(
                 "frontend",

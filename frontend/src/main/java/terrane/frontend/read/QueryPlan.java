@@ -73,7 +73,7 @@ sealed interface QueryPlan {
     }
 
     /// Each leader computes a piece for each mention of a table without DuckDB, and the frontend
-    /// runs the rest of the statement in DuckDB.
+    /// runs the rest of the statement.
     ///
     /// @param leaders by the relations of the pieces
     record Pushdown(CutSelect select, Map<String, List<LeaderHint>> leaders, PieceLimits limits)

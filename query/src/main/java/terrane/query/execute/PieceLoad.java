@@ -24,13 +24,11 @@ final class PieceLoad {
 
     private final List<PieceColumn> columns;
     private final FetchedRows rows;
-    private final DuckSession session;
 
     /// @param place in the parts; negative if all rows are null
     private record PieceColumn(String name, ColumnType type, int place) {}
 
     PieceLoad(DuckSession session, CutSelect.Piece piece) {
-        this.session = session;
         this.columns = columns(piece);
         this.rows =
                 new FetchedRows(

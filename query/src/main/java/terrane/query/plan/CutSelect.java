@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 
 /// A SELECT in which each mention of a table has become a piece that regions compute.
 ///
-/// @param sql what is left for DuckDB, over the relations of the pieces
+/// @param sql the rest in DuckDB's SQL, over the relations of the pieces
 /// @param shared results that are computed once, for several readers
 /// @param leavesWindows whether DuckDB computes one
 public record CutSelect(

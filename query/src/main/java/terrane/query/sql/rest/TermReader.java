@@ -17,7 +17,6 @@ import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -30,7 +29,7 @@ final class TermReader {
     private final Binder binder;
     private final Function<Expr, Term> names;
     private final Function<Expr, Optional<Term>> aggregates;
-    private final Map<JsonNode, Term> known = new IdentityHashMap<>();
+    private final IdentityHashMap<JsonNode, Term> known = new IdentityHashMap<>();
 
     /// @param names gives the term of a name
     /// @param aggregates gives that of a call; empty if it is no aggregate
@@ -152,8 +151,8 @@ final class TermReader {
         };
     }
 
-    private static Term atMost(Term left, Term right) {
-        return not(RestTerms.compare(Operation.LESS, right, left));
+    private static Term atMost(Term value, Term bound) {
+        return not(RestTerms.compare(Operation.LESS, bound, value));
     }
 
     private static Term not(Term condition) {

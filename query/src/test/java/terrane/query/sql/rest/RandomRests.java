@@ -123,9 +123,8 @@ final class RandomRests {
     }
 
     private ColumnValues column(ColumnType type, int count, boolean hasExtremes) {
-        var validity =
-                Optional.of(new long[] {random.nextLong() | random.nextLong()})
-                        .filter(_ -> random.nextBoolean());
+        long mostlyOnes = random.longs(2).reduce(0, (a, b) -> a | b);
+        var validity = Optional.of(new long[] {mostlyOnes}).filter(_ -> random.nextBoolean());
         if (type.isText()) {
             var choices = type.equals(ColumnType.JSON) ? LABELS : "|a|ab|Z|ü|a\0";
             var all = hasExtremes ? choices + "|" + pick(OTHER_JSON.split("\\|", -1)) : choices;
