@@ -72,8 +72,11 @@ public final class CutExecutor {
     private boolean trySmallRest(
             CutSelect select, DuckSession session, FetchedRelations relations, RowSink sink)
             throws InterruptedException {
+        if (select.pieces().size() != 1) {
+            return false;
+        }
         String relation = select.pieces().getFirst().relation();
-        var rows = relations.lentRows(relation).filter(_ -> select.pieces().size() == 1);
+        var rows = relations.lentRows(relation);
         if (rows.isEmpty()) {
             return false;
         }

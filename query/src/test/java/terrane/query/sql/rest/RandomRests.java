@@ -65,9 +65,10 @@ final class RandomRests {
             N coalesce(%N, %N)|nullif(%N, %N)|greatest(%N, %N)|least(%N, %N)|if(%B, %N, %N)
             N CASE WHEN %B THEN %N WHEN %B THEN %N END|CASE %N WHEN 1 THEN %N ELSE %N END
             N %N::BIGINT|%N::TINYINT|%N::HUGEINT|%N::DECIMAL(6, 2)|%D::FLOAT|%B::INTEGER
-            N TRY_CAST(%N AS SMALLINT)|epoch_ns(ns)|epoch_ns(%T)|__span(epoch_ns(ns), 60000000000, 7)
-            D %N::DOUBLE|(%D * %N)|(%N / 8)|round(%D)|round(%D, 1)|round(%D / 3, 4)|floor(%D)|ceil(%D)
-            D sqrt(abs(%D))|date_part('epoch', %T)|round(%N, 2)
+            N TRY_CAST(%N AS SMALLINT)|epoch_ns(ns)|epoch_ns(%T)
+            N __span(epoch_ns(ns), 60000000000, 7)
+            D %N::DOUBLE|(%D * %N)|(%N / 8)|round(%D)|round(%D, 1)|round(%D / 3, 4)|floor(%D)
+            D ceil(%D)|sqrt(abs(%D))|date_part('epoch', %T)|round(%N, 2)
             B (%N = %N)|(%N <> %N)|(%N < %N)|(%N <= %N)|(%N > %N)|(%N >= %N)|(%S < %S)|(%S = %S)
             B (%T >= %T)|(%N IS DISTINCT FROM %N)|(%S IS NOT DISTINCT FROM %S)|(%N IS NULL)
             B (%S IS NOT NULL)|(%N BETWEEN %N AND %N)|(%N NOT BETWEEN 1 AND %N)|(%N IN (1, %N, %N))
