@@ -76,7 +76,9 @@ public final class SmallRests {
         int length = sql.length() + rows.names().stream().mapToInt(String::length).sum();
         if (length > LENGTH_MAX
                 || HOPELESS.matcher(sql).results().anyMatch(each -> each.group(1) != null)) {
-            return new ParsedQuery<>(Optional.empty(), "it is too long, or has a join or a window");
+            return new ParsedQuery<>(
+                    Optional.empty(),
+                    "it is too long, or has a join, a window or a time with a zone");
         }
         found = translate(session, key);
         if (known.size() >= COUNT_MAX) {

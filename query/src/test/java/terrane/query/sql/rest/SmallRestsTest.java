@@ -70,6 +70,7 @@ class SmallRestsTest {
                 "SELECT t.* FROM (SELECT V FROM $r ORDER BY v DESC LIMIT 2) t",
                 "SELECT count(*), sum(v), max(v) FROM $r WHERE false",
                 "SELECT 1 FROM $r HAVING count(*) > 9",
+                "SELECT count(DISTINCT (v - 2) * 0e0) FROM $r",
                 "SELECT 'a' AS k, count(*) FROM $r WHERE v > 9 GROUP BY 1",
                 "SELECT v AS \"a JOIN b\", ' OVER (' AS t FROM $r",
                 "SELECT round(v / 2e0), round(-v / 2e0), round(v * 0.49999999999999994e0) FROM $r"
