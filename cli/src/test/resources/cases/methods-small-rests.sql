@@ -12,6 +12,9 @@ methods: PUSHDOWN
 EXPLAIN ANALYZE SELECT host, round(avg(x + v), 1) AS mean FROM m WHERE dc = 'east' GROUP BY host HAVING count(*) > 0 ORDER BY mean DESC;
 contains: the frontend computes the rest without DuckDB
 
+SELECT count(*) FROM m WHERE v > 5 OR x > 2;
+| 3 |
+
 EXPLAIN ANALYZE SELECT count(*) FROM m WHERE v > 5 OR x > 2;
 contains: the frontend computes the rest without DuckDB
 

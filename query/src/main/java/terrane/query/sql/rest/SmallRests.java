@@ -16,6 +16,7 @@ import terrane.query.sql.tree.SqlNodes;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -34,6 +35,12 @@ public final class SmallRests {
     /// also never come again. The other branches skip texts and names.
     private static final Pattern HOPELESS =
             Pattern.compile("( JOIN | OVER \\(| AS TIMESTAMPTZ\\))|'[^']*+'|\"[^\"]*+\"");
+
+    private static final Pattern CONSTANT = Pattern.compile("'[^']*+'|\\b\\d[\\d.]*+");
+
+    /// A translation that is used once costs more than it saves, and crowds out others. So after
+    /// this many rests that differ only in constants, another is translated when it comes again.
+    static final int VARIANTS_MAX = 16;
 
     private static final Set<String> SELECT_FIELDS =
             Set.of(
@@ -61,6 +68,12 @@ public final class SmallRests {
     private final Binder.Answers answers = new Binder.Answers();
     private final Map<Key, ParsedQuery<SmallRest>> known = new ConcurrentHashMap<>();
 
+    /// How many rests have been translated, by the hash of their types and text without constants.
+    private final Map<Integer, Integer> variants = new ConcurrentHashMap<>();
+
+    /// By the hash of their key, the rests that have come once.
+    private final Map<Integer, Boolean> postponed = new ConcurrentHashMap<>();
+
     private record Key(String sql, String relation, List<String> names, List<ColumnType> types) {}
 
     /// @param sql as DuckDB has printed it
@@ -80,12 +93,24 @@ public final class SmallRests {
                     Optional.empty(),
                     "it is too long, or has a join, a window or a time with a zone");
         }
-        found = translate(session, key);
-        if (known.size() >= COUNT_MAX) {
-            known.clear();
+        int shape = Objects.hash(CONSTANT.matcher(sql).replaceAll("?"), rows.types());
+        int count = variants.getOrDefault(shape, 0);
+        if (count < VARIANTS_MAX) {
+            remember(variants, shape, count + 1);
+        } else if (!postponed.containsKey(key.hashCode())) {
+            remember(postponed, key.hashCode(), true);
+            return new ParsedQuery<>(Optional.empty(), "its constants keep changing");
         }
-        known.put(key, found);
+        found = translate(session, key);
+        remember(known, key, found);
         return found;
+    }
+
+    private static <K, V> void remember(Map<K, V> map, K key, V value) {
+        if (map.size() >= COUNT_MAX) {
+            map.clear();
+        }
+        map.put(key, value);
     }
 
     private ParsedQuery<SmallRest> translate(DuckSession session, Key key)

@@ -119,6 +119,18 @@ class SmallRestsTest {
         assertThat(isComputed("SELECT " + doubling + " FROM $r", numbers(1))).isFalse();
     }
 
+    @Test
+    void afterManyOtherConstantsARestIsTranslatedWhenItComesAgain() throws Exception {
+        var rows = numbers(3, 1, 2, 4);
+        String sql = "SELECT v * 1.%d AS scaled, 'row %<d' FROM $r";
+        for (int i = 0; i < SmallRests.VARIANTS_MAX; i++) {
+            assertThat(isComputed(sql.formatted(i), rows)).isTrue();
+        }
+        assertThat(isComputed(sql.formatted(999), rows)).isFalse();
+        assertThat(isComputed(sql.formatted(0), rows)).isTrue();
+        assertThat(isComputed(sql.formatted(999), rows)).isTrue();
+    }
+
     private static LentRows numbers(long... values) {
         var column = new ColumnValues.Longs(0, ColumnType.INT64, Optional.empty(), values);
         return new LentRows(
