@@ -22,6 +22,9 @@ import java.util.stream.DoubleStream;
 /// Combines what regions have computed of a variance, a mode or a percentile. As in
 /// [SketchFunctions], a list goes as text.
 public final class PartialFunctions {
+    /// How many numbers each part of a [#covariance] has.
+    public static final int COVARIANCE_PARTS = 4;
+
     private static final int WHOLE_DIGITS_MAX = 18;
 
     private PartialFunctions() {}
@@ -132,7 +135,7 @@ public final class PartialFunctions {
         double x = 0;
         double y = 0;
         double products = 0;
-        for (int i = 0; i < parts.length; i += 4) {
+        for (int i = 0; i < parts.length; i += COVARIANCE_PARTS) {
             double share = parts[i] / (count + parts[i]);
             products += parts[i + 3] + count * share * (parts[i + 1] - x) * (parts[i + 2] - y);
             x += share * (parts[i + 1] - x);

@@ -1,5 +1,7 @@
 package terrane.query.execute.rest;
 
+import static terrane.duckdb.function.PartialFunctions.COVARIANCE_PARTS;
+
 import terrane.core.table.ColumnType;
 import terrane.duckdb.function.PartialFunctions;
 import terrane.query.execute.rest.Step.Aggregate;
@@ -10,8 +12,6 @@ import java.util.List;
 
 /// The rows of a [Step.Group], divided by their keys.
 final class Groups {
-    private static final int COVARIANCE_PARTS = 4;
-
     /// By row.
     private final int[] numbers;
 

@@ -1,5 +1,6 @@
 package terrane.query.sql.rest;
 
+import static terrane.duckdb.function.PartialFunctions.COVARIANCE_PARTS;
 import static terrane.query.plan.OtherQueryException.unless;
 
 import terrane.core.table.ColumnType;
@@ -15,8 +16,6 @@ import java.util.Optional;
 /// Collects the aggregates of a SELECT. Until [#overGroups], each counts as a further column behind
 /// those of the rows.
 final class AggregateTerms {
-    private static final int COVARIANCE_PARTS = 4;
-
     private final TermReader rows;
     private final int columnCount;
     private final List<Aggregate> found = new ArrayList<>();
