@@ -2,6 +2,7 @@ package terrane.cli.local;
 
 import terrane.cli.client.MetricsClient;
 import terrane.cli.config.Settings;
+import terrane.cli.local.ParallelStart.Start;
 import terrane.cli.process.Logs;
 import terrane.cli.role.BrokerMain;
 import terrane.cli.role.BrokerRole;
@@ -107,7 +108,7 @@ public final class LocalCluster implements AutoCloseable {
 
     /// Starts all nodes and blocks until they serve.
     ///
-    /// @param events receives a line when a node dies or is restarted later
+    /// @param events receives a line when the start takes long, or a node dies or is restarted
     /// @throws TerraneException.Rejected if a port or the folder is in use, or an option or a
     ///   setting is wrong
     /// @throws TerraneException.Unavailable if a node does not serve in time
@@ -198,8 +199,8 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     private void startAll() throws InterruptedException {
-        var starts = new ArrayList<Callable<Void>>();
-        starts.add(this::startBroker);
+        var starts = new ArrayList<Start>();
+        starts.add(new Start("broker", this::startBroker));
         for (int i = 0; i < shape.metasrvs(); i++) {
             starts.add(metasrv(i));
         }
@@ -207,7 +208,8 @@ public final class LocalCluster implements AutoCloseable {
             starts.add(datanode(i));
         }
         starts.add(frontend());
-        ParallelStart.run(starts, this::killAll);
+        new ParallelStart(ParallelStart.Intervals.DEFAULT, events, clock())
+                .run(starts, this::killAll);
     }
 
     /// After a restart each region gets a leader by a procedure, which replays its log. Requests
@@ -258,7 +260,7 @@ public final class LocalCluster implements AutoCloseable {
         return null;
     }
 
-    private Callable<Void> metasrv(int i) {
+    private Start metasrv(int i) {
         var program =
                 program(
                         "metasrv",
@@ -269,7 +271,7 @@ public final class LocalCluster implements AutoCloseable {
         return node(program, MetasrvRole::start);
     }
 
-    private Callable<Void> datanode(int i) {
+    private Start datanode(int i) {
         var program =
                 program(
                         "datanode",
@@ -280,7 +282,7 @@ public final class LocalCluster implements AutoCloseable {
         return node(program, shared -> DatanodeRole.start(shared, shape.datanodes()));
     }
 
-    private Callable<Void> frontend() {
+    private Start frontend() {
         var program =
                 program("frontend", "frontend", "384m", settings.frontend(), shape.frontendHttp());
         return node(program, FrontendRole::start);
@@ -292,7 +294,11 @@ public final class LocalCluster implements AutoCloseable {
         return new ChildProcessNode.Program(role, name, heap, settings, http, log);
     }
 
-    private Callable<Void> node(ChildProcessNode.Program program, ServerRole.Starter starter) {
+    private Start node(ChildProcessNode.Program program, ServerRole.Starter starter) {
+        return new Start(program.name(), body(program, starter));
+    }
+
+    private Callable<Void> body(ChildProcessNode.Program program, ServerRole.Starter starter) {
         return () -> {
             if (plan.processes()) {
                 var node = ChildProcessNode.start(program, resources.clock(), events);
