@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
-import java.util.function.ToDoubleBiFunction;
+import java.util.function.Function;
 import java.util.stream.DoubleStream;
 
 /// Combines what regions have computed of a variance, a mode or a percentile. As in
@@ -38,15 +38,15 @@ public final class PartialFunctions {
                     c,
                     method,
                     "quantile_of_text",
-                    (text, percentile) -> {
+                    text -> {
                         var counts = counts(numbers(text));
-                        return percentile.of(total(counts), rank -> at(counts, rank));
+                        return new SortedValues(total(counts), rank -> at(counts, rank));
                     });
         }
     }
 
     /// Of a function that takes a text with values, the fraction, and for a discrete percentile its
-    /// decimal.
+    /// decimal. A negative fraction counts from the greatest value.
     public static String name(Percentile.Method method, String suffix) {
         return switch (method) {
             case CONTINUOUS -> "__" + suffix;
@@ -60,7 +60,7 @@ public final class PartialFunctions {
             Connection c,
             Percentile.Method method,
             String suffix,
-            ToDoubleBiFunction<String, Percentile> body)
+            Function<String, SortedValues> reader)
             throws SQLException {
         boolean isDiscrete = method == Percentile.Method.DISCRETE;
         var signature =
@@ -71,9 +71,12 @@ public final class PartialFunctions {
                 c,
                 row -> {
                     try {
-                        return body.applyAsDouble(
-                                row.text(0),
-                                new Percentile(method, row.real(1), isDiscrete ? row.text(2) : ""));
+                        var values = reader.apply(row.text(0)).forFraction(row.real(1));
+                        return new Percentile(
+                                        method,
+                                        Math.abs(row.real(1)),
+                                        isDiscrete ? row.text(2) : "")
+                                .of(values.total(), values.byRank());
                     } catch (ArithmeticException _) {
                         throw Arguments.refused(
                                 "a value may have lost digits"); // the next method answers

@@ -1,5 +1,8 @@
 package terrane.duckdb.function;
 
+import static org.duckdb.DuckDBColumnType.DOUBLE;
+import static org.duckdb.DuckDBColumnType.VARCHAR;
+
 import terrane.core.HeapLimit;
 import terrane.core.rank.RankRequest;
 import terrane.core.rank.RankSearch;
@@ -18,6 +21,9 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class RankFunctions {
     /// Their names end so. No client may call them, because they could reach the search of another.
     public static final String SUFFIX = "quantile_of_ranks";
+
+    /// See [SortedValues#wideQuantile].
+    public static final String WIDE = "__wide_" + SUFFIX;
 
     private static final long READ_BYTES_MAX = HeapLimit.of(128L << 20, 32);
 
@@ -57,15 +63,20 @@ public final class RankFunctions {
 
     public void register(Connection connection) throws SQLException {
         for (var method : Percentile.Method.values()) {
-            PartialFunctions.register(
-                    connection,
-                    method,
-                    SUFFIX,
-                    (text, percentile) -> {
-                        var values = read(text);
-                        return percentile.of(values.total(), rank -> valueAt(values, rank));
-                    });
+            PartialFunctions.register(connection, method, SUFFIX, this::sorted);
         }
+        new Signature(WIDE, DOUBLE, VARCHAR, DOUBLE)
+                .register(
+                        connection,
+                        row ->
+                                sorted(row.text(0))
+                                        .forFraction(row.real(1))
+                                        .wideQuantile(Math.abs(row.real(1))));
+    }
+
+    private SortedValues sorted(String buckets) {
+        var values = read(buckets);
+        return new SortedValues(values.total(), rank -> valueAt(values, rank));
     }
 
     private RankedValues read(String buckets) {

@@ -111,7 +111,7 @@ public final class ExplainExecutor {
                             limit.scan().spec().predicates(),
                             rows);
             case QueryPlan.ByKeyset(var query, _) -> addScans(query.scans(), rows);
-            case QueryPlan.Stages(var query, _) -> addScans(query.scans(), rows);
+            case QueryPlan.Stages(var query, _, _) -> addScans(query.scans(), rows);
             case QueryPlan.OnDatanode(var query, _, _) -> addDuckDb(query, session, rows);
             case QueryPlan.Distributed distributed -> {
                 var query = distributed.query();
@@ -141,7 +141,9 @@ public final class ExplainExecutor {
             case KEYSET ->
                     "counts find the sort keys at its OFFSET and LIMIT, and only the rows"
                             + " between them are sorted";
-            case STAGES -> "a subquery with a LIMIT runs first, and then the rest with its rows";
+            case STAGES ->
+                    "a subquery with a LIMIT or the percentiles run first, and then the rest with"
+                            + " their rows";
             case DATANODE -> "the datanode that leads all regions runs the statement in DuckDB";
             case DISTRIBUTED ->
                     "each datanode runs a statement over its regions in DuckDB, and the frontend"

@@ -107,7 +107,10 @@ sealed interface QueryPlan {
     }
 
     /// A subquery runs first, and then the statement with its rows, each by another method.
-    record Stages(AnalyzedSelect select, LimitPlanner.Staged first) implements QueryPlan {
+    ///
+    /// @param isOfPercentiles whether the subquery has the percentiles of the written statement
+    record Stages(AnalyzedSelect select, LimitPlanner.Staged first, boolean isOfPercentiles)
+            implements QueryPlan {
         @Override
         public Method method() {
             return Method.STAGES;

@@ -54,7 +54,7 @@ import java.util.Optional;
 /// | `PUSHDOWN` | [SelectPlanner#cut] finds pieces that are smaller than their tables |
 /// | `INTERVALS` | it has a [TimeLimit], but no piece has only the rows that it needs |
 /// | `KEYSET` | it has a [Keyset] |
-/// | `STAGES` | a subquery alone would run by one of the last two |
+/// | `STAGES` | a subquery alone would run by one of the last two; or only its percentiles have pieces |
 /// | `DATANODE` | one datanode leads all regions that the statement reads |
 /// | `DISTRIBUTED` | one table; [SelectPlanner#distribute] can divide the statement |
 /// | `FRONTEND` | everything else |
@@ -165,6 +165,20 @@ public final class QueryPlanner {
                 () -> fastest(select, /* mayHaveParts= */ true, excluded, ability), excluded);
     }
 
+    /// As [#plan], for a stage that gains only if the scans compute it at the first attempt.
+    ///
+    /// @throws TerraneException.Rejected with code UNSUPPORTED otherwise
+    QueryPlan planPieces(AnalyzedSelect stage, Map<Method, String> excluded, ScanAbility ability)
+            throws InterruptedException {
+        var plan =
+                ability == ScanAbility.LOOKUPS
+                        ? pushdown(stage.withTables(this::withCurrentRegions), excluded, ability)
+                        : Optional.<QueryPlan.Pushdown>empty();
+        return plan.orElseThrow(() ->
+                TerraneException.rejected(
+                        ErrorCode.UNSUPPORTED, "the scans cannot compute its percentiles"));
+    }
+
     /// The leaders of some regions whose rows stand for those of all; empty if one has none.
     Optional<List<LeaderHint>> someLeaders(Table table, List<Predicate> predicates) {
         return leaders(withCurrentRegions(table), predicates)
@@ -229,7 +243,12 @@ public final class QueryPlanner {
                         ? inParts(select, excluded)
                         : Optional.<QueryPlan>empty();
         if (inParts.isEmpty()) {
-            return pushdown.isPresent() ? pushdown.get() : inDuckDb(select, excluded, ability);
+            if (pushdown.isPresent()) {
+                return pushdown.get();
+            }
+            var staged =
+                    mayHaveParts ? percentilesFirst(select, excluded) : Optional.<QueryPlan>empty();
+            return staged.isPresent() ? staged.get() : inDuckDb(select, excluded, ability);
         }
         var first = pushdown.flatMap(plan -> triedBefore(inParts.get(), plan));
         if (first.isPresent()) {
@@ -273,7 +292,16 @@ public final class QueryPlanner {
         var keyset = limits.keyset(select);
         return keyset.isPresent() || excluded.containsKey(Method.STAGES)
                 ? keyset.map(found -> new QueryPlan.ByKeyset(select, found))
-                : limits.stage(select).map(first -> new QueryPlan.Stages(select, first));
+                : limits.stage(select).map(first -> new QueryPlan.Stages(select, first, false));
+    }
+
+    private Optional<QueryPlan> percentilesFirst(
+            AnalyzedSelect select, Map<Method, String> excluded) throws InterruptedException {
+        return lacksLeader(excluded) || excluded.containsKey(Method.STAGES)
+                ? Optional.empty()
+                : planner.percentiles()
+                        .stage(select)
+                        .map(found -> new QueryPlan.Stages(found.select(), found.first(), true));
     }
 
     private static void excludeDatanodesIfOff(Session session, Map<Method, String> excluded) {

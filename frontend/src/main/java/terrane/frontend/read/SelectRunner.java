@@ -356,7 +356,12 @@ final class SelectRunner {
     private void runStages(QueryPlan.Stages plan, Session session, long deadline, RowSink sink)
             throws InterruptedException {
         var found = new CollectedTexts();
-        runPart(planner::planStage, plan.first().texts(), session, deadline, found);
+        PartPlanning first =
+                plan.isOfPercentiles()
+                        ? (part, _, excluded, ability) ->
+                                planner.planPieces(part, excluded, ability)
+                        : planner::planStage;
+        runPart(first, plan.first().texts(), session, deadline, found);
         var texts = found.rows();
         var stage = plan.first().stage();
         var rest =

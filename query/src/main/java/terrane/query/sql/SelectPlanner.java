@@ -337,6 +337,10 @@ public final class SelectPlanner {
         return new LimitPlanner(this);
     }
 
+    public PercentilePlanner percentiles() {
+        return new PercentilePlanner(this);
+    }
+
     /// Lets a step of planning ask DuckDB's binder.
     <T> T bind(Function<Binder, T> step) throws InterruptedException {
         return inSession(session -> step.apply(new Binder(session, functions(session), answers)));

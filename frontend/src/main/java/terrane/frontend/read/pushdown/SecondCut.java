@@ -17,8 +17,8 @@ import terrane.query.sql.cut.relation.ScanAbility;
 import java.util.Optional;
 import java.util.Set;
 
-/// Says how to cut pieces that were too large: without lookups, above their last rows or groups,
-/// without groups below a join, or with their windows in another way.
+/// Says how to cut pieces that were too large: undivided, without lookups, above their last rows or
+/// groups, without groups below a join, or with their windows in another way.
 public record SecondCut(Cutter cutter) {
     /// The failures that [ScanAbility#SORTED_GROUPS] may avoid.
     private static final Set<PieceRefusal> AVOIDED_BY_SORTING =
@@ -35,12 +35,15 @@ public record SecondCut(Cutter cutter) {
         if (e.code() != ErrorCode.UNSUPPORTED) {
             return Optional.empty();
         }
+        if (tried == ScanAbility.LOOKUPS && isDivided(first)) {
+            return Optional.of(ScanAbility.UNDIVIDED);
+        }
         var refusal = PieceRefusal.of(e);
         if (tried == ScanAbility.SORTED_GROUPS && refusal != MANY_ROWS) {
-            return withoutGroups(cutter.cut(ScanAbility.LOOKUPS).filter(CutSelect::hasWindows));
+            return withoutGroups(cutter.cut(ScanAbility.UNDIVIDED).filter(CutSelect::hasWindows));
         }
         if (tried == ScanAbility.BUCKETS && refusal == MANY_GROUPS && first.pieces().size() > 1) {
-            return withoutGroups(cutter.cut(ScanAbility.LOOKUPS));
+            return withoutGroups(cutter.cut(ScanAbility.UNDIVIDED));
         }
         if (!tried.isFirstCut()) {
             return Optional.of(ScanAbility.BASIC).filter(_ -> tried == ScanAbility.TOTALS);
@@ -83,6 +86,13 @@ public record SecondCut(Cutter cutter) {
                                         first.hasWindows() ? isLess(cut, first) : cut.hasWindows())
                                 .isPresent();
         return hasOther ? Optional.of(other) : Optional.empty();
+    }
+
+    private boolean isDivided(CutSelect first) throws InterruptedException {
+        return first.pieces().size() > 1
+                && cutter.cut(ScanAbility.UNDIVIDED)
+                        .filter(cut -> cut.pieces().size() == first.pieces().size())
+                        .isEmpty();
     }
 
     /// Whether a cut leaves the scans no windows and DuckDB few rows, or else only the windows that

@@ -43,6 +43,7 @@ public final class QueryAnalyzer {
                     "__float_quantile_of_ranks",
                     "__centered_quantile_of_ranks",
                     "__discrete_quantile_of_ranks",
+                    "__wide_quantile_of_ranks",
                     "write_log",
                     "getenv",
                     "getvariable",

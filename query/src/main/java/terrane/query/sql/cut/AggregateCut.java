@@ -326,7 +326,7 @@ final class AggregateCut {
             String name = call.function();
             boolean isDescending = Trees.isDescending(orders.getFirst());
             unless(call.arguments().size() == 1, name + " needs all rows in order");
-            if (name.matches("quantile_(cont|disc)") && orders.size() == 1 && !isDescending) {
+            if (name.matches("quantile_(cont|disc)") && orders.size() == 1) {
                 var value =
                         written.node().path("order_bys").path("orders").path(0).path("expression");
                 return quantile(Expr.of(value), call.argument(0));
@@ -539,16 +539,13 @@ final class AggregateCut {
             if (micros.isPresent()) {
                 return durationQuantile(micros.get(), fraction);
             }
-            var type = builder.type(source.resolve(value));
-            var quantiles =
-                    CountedQuantiles.of(
-                            call.function(),
-                            type.sql(),
-                            fraction,
-                            builder.sqlType(fraction),
-                            scope.binder());
-            unless(quantiles.isPresent(), call.function() + " needs all rows");
             var resolved = source.resolve(value);
+            var type = builder.type(resolved);
+            if (type.sql().isDecimal()) {
+                return decimalQuantile(resolved, type, fraction);
+            }
+            var quantiles = quantiles(type.sql(), fraction);
+            unless(quantiles.isPresent(), call.function() + " needs all rows");
             if (scope.mayHaveWindows() && canCompute(resolved)) {
                 var real =
                         quantiles.orElseThrow().counted(builder.build(resolved, ScanType.DOUBLE));
@@ -559,6 +556,37 @@ final class AggregateCut {
             return quantiles.orElseThrow().sql(VALUE, rowCount());
         }
 
+        private Optional<CountedQuantiles> quantiles(SqlType type, Expr fraction) {
+            boolean isDescending =
+                    Trees.isDescending(call.node().path("order_bys").path("orders").path(0));
+            return CountedQuantiles.of(
+                            call.function(),
+                            type,
+                            fraction,
+                            builder.sqlType(fraction),
+                            scope.binder())
+                    .map(each -> isDescending ? each.descending() : each);
+        }
+
+        private String decimalQuantile(Expr value, ScanType type, Expr fraction) {
+            var quantiles =
+                    quantiles(SqlType.BIGINT, fraction)
+                            .filter(each -> each.centered().isEmpty())
+                            .filter(_ -> scope.mayHaveWindows() && canCompute(value));
+            unless(quantiles.isPresent(), call.function() + " needs all rows");
+            return quantiles
+                    .orElseThrow()
+                    .sqlOfDecimals(
+                            wholeBuckets(builder.build(value)),
+                            type.isWideDecimal(),
+                            type::restored);
+        }
+
+        private String wholeBuckets(RowExpr whole) {
+            var exact = new RowExpr.Narrowed(whole, -EXACT_MAX, EXACT_MAX);
+            return buckets(Operation.TO_REAL.of(exact));
+        }
+
         private String buckets(RowExpr real) {
             return CutSelect.partName(
                     partial(Reduction.RANKS, true, real, List.of(), List.of(ColumnType.STRING)));
@@ -567,18 +595,12 @@ final class AggregateCut {
         /// Of differences of times. DuckDB rounds their median up.
         private String durationQuantile(RowExpr micros, Expr fraction) {
             var quantiles =
-                    CountedQuantiles.of(
-                                    call.function(),
-                                    SqlType.BIGINT,
-                                    fraction,
-                                    builder.sqlType(fraction),
-                                    scope.binder())
+                    quantiles(SqlType.BIGINT, fraction)
                             .filter(_ -> scope.mayHaveWindows())
                             .filter(_ -> builder.sqlType(call).equals(SqlType.INTERVAL));
             unless(quantiles.isPresent(), call.function() + " needs all rows");
-            var exact = new RowExpr.Narrowed(micros, -EXACT_MAX, EXACT_MAX);
             return "make_timestamp(ceil(%s)::BIGINT) - make_timestamp(0)"
-                    .formatted(quantiles.orElseThrow().sql(buckets(Operation.TO_REAL.of(exact))));
+                    .formatted(quantiles.orElseThrow().sql(wholeBuckets(micros)));
         }
 
         /// The first argument in the row where another value is least or greatest.

@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 /// Collects what is cut off a statement, and makes its plan when the tree changes no more.
 final class CutParts {
     /// Each needs a relation in DuckDB and a scan in each region.
-    private static final int PIECES_MAX = 32;
+    static final int PIECES_MAX = 32;
 
     /// See [#sortAll].
     private static final int TOP_COLUMNS_MAX = 64;
@@ -60,6 +60,12 @@ final class CutParts {
         return found.stream()
                 .flatMap(each -> each.constants().stream())
                 .anyMatch(late -> late.isLookup() && late.query().from().isAt(relation));
+    }
+
+    /// Whether a join narrows a table in a relation.
+    boolean narrows(RelationNode relation) {
+        return RelationNode.tablesWithin(relation.node()).stream()
+                .anyMatch(table -> filters.stream().anyMatch(each -> each.mention().isAt(table)));
     }
 
     void addFilters(List<JoinFilter> more) {

@@ -76,6 +76,11 @@ record ScanType(SqlType sql, Family family, int scale, IntegerRange range) {
         return family == Family.FLOAT || family == Family.DOUBLE;
     }
 
+    /// Whether DuckDB holds it in 128 bits.
+    boolean isWideDecimal() {
+        return sql.isDecimal() && range.equals(ALL);
+    }
+
     boolean isNumber() {
         return isReal() || family == Family.EXACT;
     }

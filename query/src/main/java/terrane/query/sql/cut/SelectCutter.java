@@ -10,6 +10,7 @@ import terrane.query.plan.OtherQueryException;
 import terrane.query.plan.TableScan;
 import terrane.query.sql.analyze.Binder;
 import terrane.query.sql.analyze.SqlType;
+import terrane.query.sql.cut.aggregate.AggregateBranches;
 import terrane.query.sql.cut.join.JoinFilters;
 import terrane.query.sql.cut.lookup.WindowTotals;
 import terrane.query.sql.cut.relation.CommonTables;
@@ -59,6 +60,9 @@ public final class SelectCutter {
     /// See [CommonTables#readOnce].
     private Set<String> readOnce = Set.of();
 
+    /// How many further mentions of tables rewrites may add.
+    private int spareMentions;
+
     /// @param scans all that the SELECT reads
     public SelectCutter(
             DuckSession session,
@@ -99,6 +103,8 @@ public final class SelectCutter {
         unless(hasKnownNames(root) || typeAlone(root.copy()).isPresent(), "DuckDB refuses it");
         inline(root.node(), CommonTables.NONE, tree);
         readOnce = CommonTables.readOnce(root);
+        // A piece may need a second one that lists its tags.
+        spareMentions = CutParts.PIECES_MAX / 2 - RelationNode.tablesWithin(tree).size();
         cutQuery(
                 root,
                 new CutScope(
@@ -246,6 +252,9 @@ public final class SelectCutter {
         UnionGroups.apply(select, scans, scope);
         UnusedColumns.remove(select, scans, binder);
         order.passLimit();
+        if (ability == ScanAbility.LOOKUPS && !parts.narrows(select.from())) {
+            spareMentions -= AggregateBranches.divide(select, scans, scope, spareMentions);
+        }
     }
 
     /// The windows and groups of several steps become one piece only as nested subqueries.

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/// A subquery with a small LIMIT that runs as a statement of its own. Its rows then stand in the
+/// A subquery with few rows that runs as a statement of its own. Its rows then stand in the
 /// statement around it as a constant, so that any method can run that.
 ///
 /// @param place among [QueryNode#within] the statement
@@ -40,11 +40,16 @@ public record SubqueryStage(int place, List<ResultColumn> columns) {
 
     /// @param columns of the subquery alone; none if it needs the statement around it
     public static Optional<SubqueryStage> of(int place, List<ResultColumn> columns) {
-        boolean isExact =
-                columns.stream().allMatch(each -> TextValues.isExact(new SqlType(each.type())));
+        boolean isExact = columns.stream().allMatch(each -> isExact(new SqlType(each.type())));
         return isExact && !columns.isEmpty()
                 ? Optional.of(new SubqueryStage(place, columns))
                 : Optional.empty();
+    }
+
+    private static boolean isExact(SqlType type) {
+        var value = type.isList() ? type.element() : type;
+        return TextValues.isExact(value)
+                && (!type.isList() || value.isInteger() || value.isFractional());
     }
 
     /// A query of the subquery's rows as texts.

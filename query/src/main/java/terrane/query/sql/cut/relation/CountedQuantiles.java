@@ -14,7 +14,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /// Computes percentiles from rows that each have a value, and how often it occurs.
 ///
@@ -43,9 +45,9 @@ public record CountedQuantiles(
     /// @return empty if DuckDB must compute it from all rows
     public static Optional<CountedQuantiles> of(
             String function, SqlType type, Expr fraction, SqlType fractionType, Binder binder) {
-        boolean isList = fraction.function().equals("list_value");
+        boolean isList = fractionType.isList();
         boolean isDecimal = fractionType.name().startsWith("DECIMAL");
-        var written = isList ? fraction.arguments() : List.of(fraction);
+        var written = isList ? elements(fraction, binder) : List.of(fraction);
         var centered =
                 Optional.of(function)
                         .filter("approx_quantile"::equals)
@@ -71,6 +73,30 @@ public record CountedQuantiles(
                         new CountedQuantiles(
                                 discrete, centered, type.name().equals("FLOAT"), fractions, isList))
                 .filter(_ -> isPossible);
+    }
+
+    /// @return none unless it is constant and short
+    private static List<Expr> elements(Expr list, Binder binder) {
+        if (list.function().equals("list_value")) {
+            return list.arguments();
+        }
+        int count = binder.value(Expr.call("len", list)).map(Integer::parseInt).orElse(0);
+        return IntStream.rangeClosed(1, count > FRACTIONS_MAX ? 0 : count)
+                .mapToObj(i -> Expr.call("list_extract", list, Expr.ofInteger(i)))
+                .toList();
+    }
+
+    /// The same percentiles of the values in descending order, but not for [#sql(Function)]. Their
+    /// fractions are negative, as in DuckDB.
+    public CountedQuantiles descending() {
+        var reversed =
+                fractions.stream()
+                        .map(each ->
+                                each.value() == 0
+                                        ? new Fraction(1, "")
+                                        : new Fraction(-each.value(), each.decimal()))
+                        .toList();
+        return new CountedQuantiles(discrete, centered, isFloat, reversed, isList);
     }
 
     /// Whether only [#sql(String)] can compute it.
@@ -104,27 +130,43 @@ public record CountedQuantiles(
     private String all(String counts, String suffix) {
         return sql(
                 _ -> counts,
-                each ->
-                        "%s(%s, '%s'::DOUBLE%s)"
-                                .formatted(
-                                        PartialFunctions.name(each.method(), suffix),
-                                        counts,
-                                        each.fraction(),
-                                        discrete.isEmpty()
-                                                ? ""
-                                                : ", " + Quoting.text(each.decimal())));
+                each -> typed(call(PartialFunctions.name(each.method(), suffix), counts, each)));
+    }
+
+    private String call(String function, String counts, Percentile percentile) {
+        return "%s(%s, '%s'::DOUBLE%s)"
+                .formatted(
+                        function,
+                        counts,
+                        percentile.fraction(),
+                        discrete.isEmpty() ? "" : ", " + Quoting.text(percentile.decimal()));
+    }
+
+    /// As [#sql(String)], for buckets of decimals without their points.
+    ///
+    /// @param isWide whether they have more than 18 digits
+    /// @param restore gives the decimal for such an integer
+    public String sqlOfDecimals(String buckets, boolean isWide, UnaryOperator<String> restore) {
+        String counts = "string_agg(%s, ',')".formatted(buckets);
+        var method = discrete.isPresent() ? Percentile.Method.DISCRETE : Percentile.Method.FLOAT;
+        String function =
+                isWide && discrete.isEmpty()
+                        ? RankFunctions.WIDE
+                        : PartialFunctions.name(method, RankFunctions.SUFFIX);
+        return sql(
+                _ -> counts,
+                each -> restore.apply("trunc(%s)::BIGINT".formatted(call(function, counts, each))));
     }
 
     /// The same over columns that have each percentile as a double.
     public String sql(Function<Percentile, String> columns) {
-        return sql(columns, columns);
+        return sql(columns, columns.andThen(this::typed));
     }
 
     /// @param present is null if there are no values
-    private String sql(Function<Percentile, String> present, Function<Percentile, String> reals) {
+    private String sql(Function<Percentile, String> present, Function<Percentile, String> values) {
         var percentiles = fractions.stream().map(this::percentile).toList();
-        String all =
-                percentiles.stream().map(reals).map(this::typed).collect(Collectors.joining(", "));
+        String all = percentiles.stream().map(values).collect(Collectors.joining(", "));
         return isList
                 ? "CASE WHEN %s IS NOT NULL THEN [%s] END"
                         .formatted(present.apply(percentiles.getFirst()), all)

@@ -15,6 +15,9 @@ public enum ScanAbility {
     /// Values of joined relations, and windows that sort. A statement is first cut with these.
     LOOKUPS,
 
+    /// The same, but the aggregates of a SELECT share one piece. Tried if their own pieces fail.
+    UNDIVIDED,
+
     /// What stands above the last rows of many partitions. Tried once a piece has had too many.
     LAST_ROWS,
 
@@ -35,12 +38,12 @@ public enum ScanAbility {
     /// Whether a scan may look up the values of a joined relation. A cut for last rows or buckets
     /// would be lost if that fails.
     public boolean hasLookups() {
-        return this == LOOKUPS || this == TOTALS;
+        return this == LOOKUPS || this == UNDIVIDED || this == TOTALS;
     }
 
     /// Whether a region may ask for a second cut.
     public boolean isFirstCut() {
-        return this == TEXTS || this == LOOKUPS;
+        return this == TEXTS || this == LOOKUPS || this == UNDIVIDED;
     }
 
     public boolean isSecondCut() {
@@ -49,7 +52,7 @@ public enum ScanAbility {
 
     /// Whether windows may need whole partitions for other keys than tags, buckets and the time.
     public boolean maySort() {
-        return this == LOOKUPS || this == SORTED_GROUPS || this == UNGROUPED;
+        return this == LOOKUPS || this == UNDIVIDED || this == SORTED_GROUPS || this == UNGROUPED;
     }
 
     public boolean has(ScanAbility other) {
