@@ -319,7 +319,7 @@ public final class QueryPlanner {
         planner.check(written);
         boolean mayRewrite = !DIRECT_SCAN_OFF.equals(excluded.get(Method.PUSHDOWN));
         var analyzed = mayRewrite ? planner.limits().withExtremes(written) : written;
-        var plan = planner.plan(mayRewrite ? planner.withoutUnusedColumns(analyzed) : analyzed);
+        var plan = mayRewrite ? tuned(analyzed) : planner.plan(analyzed);
         var remote = onDatanodes(plan, excluded);
         // Several datanodes can share the work of DISTINCT ON, but not that of every window.
         var numbered =
@@ -327,7 +327,7 @@ public final class QueryPlanner {
                         ? planner.limits().withoutDistinctOn(analyzed)
                         : analyzed;
         if (!numbered.equals(analyzed)) {
-            plan = planner.plan(planner.withoutUnusedColumns(numbered));
+            plan = tuned(numbered);
             remote = remote.isPresent() ? onDatanodes(plan, excluded) : remote;
         }
         if (remote.isPresent()) {
@@ -339,6 +339,10 @@ public final class QueryPlanner {
             return unlimited.isPresent() ? unlimited.get() : new QueryPlan.OnFrontend(plan);
         }
         return new QueryPlan.OnFrontend(plan);
+    }
+
+    private SelectPlan tuned(AnalyzedSelect select) throws InterruptedException {
+        return planner.plan(planner.limits().withBands(planner.withoutUnusedColumns(select)));
     }
 
     /// Plans for reads that go to followers.

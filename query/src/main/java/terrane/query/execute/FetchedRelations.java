@@ -10,6 +10,7 @@ import terrane.duckdb.LentRows;
 import terrane.query.execute.merge.MappedRows;
 import terrane.query.execute.merge.MergedRows;
 import terrane.query.sql.pass.HeldValues;
+import terrane.query.sql.tree.RelationNode;
 import terrane.query.sql.tree.SqlAst;
 import terrane.query.sql.tree.TableReads;
 
@@ -96,6 +97,23 @@ final class FetchedRelations {
         makeRoom(relation, "VIEW");
         new StreamedRows(session, relation, items, readers).createView(rowCount, true);
         return true;
+    }
+
+    /// About how many rows all have.
+    long rowCount() {
+        return rowCounts.values().stream().mapToLong(Long::longValue).sum()
+                + lentRows.values().stream()
+                        .flatMap(rows -> rows.batches().stream())
+                        .mapToLong(LentRows.Batch::rowCount)
+                        .sum();
+    }
+
+    /// About how many rows the tables in a relation have; those that are lent count as none.
+    long rowCount(RelationNode relation) {
+        return RelationNode.tablesWithin(relation.node()).stream()
+                .map(table -> table.path().getLast())
+                .mapToLong(name -> rowCounts.getOrDefault(name, streamedRows(name)))
+                .sum();
     }
 
     /// Whether a stream has so many rows.

@@ -12,6 +12,7 @@ import terrane.query.execute.merge.RunIndex;
 import terrane.query.plan.OtherQueryException;
 import terrane.query.result.QueryResult.ResultColumn;
 import terrane.query.sql.analyze.Binder;
+import terrane.query.sql.band.BandJoins;
 import terrane.query.sql.merge.JoinSide;
 import terrane.query.sql.merge.TimeJoin;
 import terrane.query.sql.tree.KnownTrees;
@@ -35,7 +36,7 @@ final class MergeJoins {
     /// With fewer rows on its left side, DuckDB's `ASOF`, which sorts both sides, is as fast.
     private static final long ROWS_MIN = 1 << 18;
 
-    /// Its hash join is as fast unless both sides have so many times that.
+    /// Its hash join is as fast unless both sides have so many times that, or it has a band.
     private static final int HASH_FACTOR = 4;
 
     /// As DuckDB prints them.
@@ -44,6 +45,7 @@ final class MergeJoins {
     private final DuckSession session;
     private final FetchedRelations relations;
     private final QueryDescriber describer;
+    private final Binder binder;
     private final Consumer<String> notes;
     private final long rowsMin;
 
@@ -57,6 +59,7 @@ final class MergeJoins {
         this.session = session;
         this.relations = relations;
         this.describer = new QueryDescriber(session, new KnownTrees(), List.of());
+        this.binder = new Binder(session, BandJoins.CONSTANT_FUNCTIONS, new Binder.Answers());
         this.notes = notes;
         this.rowsMin = rowsMin;
     }
@@ -101,9 +104,10 @@ final class MergeJoins {
 
     private boolean isLarge(TimeJoin.Place place) {
         long left = orderedRows(place.left());
+        long both = Math.min(left, orderedRows(place.right()));
         return place.join().isAsOf()
                 ? left >= rowsMin
-                : Math.min(left, orderedRows(place.right())) >= HASH_FACTOR * rowsMin;
+                : both >= HASH_FACTOR * rowsMin || (both >= rowsMin && place.mayHaveBand());
     }
 
     private long orderedRows(RelationNode side) {
@@ -116,7 +120,7 @@ final class MergeJoins {
         var expected = describer.columns(root.copy());
         unless(!expected.isEmpty(), "the statement has a mistake");
         boolean needsSort = orderedRows(place.right()) < rowsMin;
-        var join = TimeJoin.take(place, relation, describer);
+        var join = TimeJoin.take(place, relation, describer, binder);
         var types = join.types();
         var items =
                 IntStream.range(0, types.size())

@@ -69,7 +69,7 @@ final class PieceRounds implements GivenQueries {
             if (!source.isExact()) {
                 return;
             }
-            loadFirstOrAll(ready);
+            loadOrMerge(ready, allPieces);
             ready.forEach(piece -> done.add(piece.relation()));
             pieces.removeIf(piece -> done.contains(piece.relation()));
         }
@@ -166,6 +166,43 @@ final class PieceRounds implements GivenQueries {
                                                     .formatted(shared.relation(), query));
                                     return true;
                                 }));
+    }
+
+    /// The frontend merges two large sides faster than the DuckDB of a datanode joins them.
+    private void loadOrMerge(List<Piece> pieces, List<Piece> all) throws InterruptedException {
+        try {
+            loadFirstOrAll(pieces);
+        } catch (TerraneException.Rejected e) {
+            if (PieceRefusal.of(e) != PieceRefusal.MANY_ROWS || !joinsLargeSides(all)) {
+                throw e;
+            }
+            source.takeAllRows();
+            loadFirstOrAll(pieces);
+        }
+    }
+
+    private boolean joinsLargeSides(List<Piece> all) throws InterruptedException {
+        for (var piece : all) {
+            for (var partner : all) {
+                if (isJoinedByTime(piece, partner) && hasManyRows(piece) && hasManyRows(partner)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    private static boolean isJoinedByTime(Piece piece, Piece partner) {
+        return piece.givens().stream()
+                .anyMatch(given ->
+                        given.meaning().isOfTimes()
+                                && given.query().needs().contains(partner.relation()));
+    }
+
+    private boolean hasManyRows(Piece piece) throws InterruptedException {
+        return piece.request().shape() instanceof Shape.Filtered
+                && piece.missing(done).stream().allMatch(given -> given.meaning().isOptional())
+                && !hasFewerRows(fill(piece).getFirst(), COUNTS_MAX.getLast());
     }
 
     /// If first rows are too many to hold, all rows do as well, and those are sent as they are

@@ -17,6 +17,9 @@ public interface PieceSource {
         return false;
     }
 
+    /// From now on no piece is refused because DuckDB would read its rows faster on a datanode.
+    default void takeAllRows() {}
+
     /// @param piece its place in the list
     /// @param rows without dictionaries
     record Part(int piece, Chunk rows) {}

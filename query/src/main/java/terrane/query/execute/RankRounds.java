@@ -45,6 +45,11 @@ final class RankRounds implements PieceSource {
         return source.takesPeriods();
     }
 
+    @Override
+    public void takeAllRows() {
+        source.takeAllRows();
+    }
+
     private CutSelect.Piece withRequests(CutSelect.Piece piece) {
         if (!piece.request().hasRanks()) {
             return piece;

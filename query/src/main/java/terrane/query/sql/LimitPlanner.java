@@ -5,6 +5,7 @@ import terrane.query.plan.KeysetSearch;
 import terrane.query.plan.ParsedQuery;
 import terrane.query.plan.TableScan;
 import terrane.query.sql.analyze.Binder;
+import terrane.query.sql.band.BandJoins;
 import terrane.query.sql.cut.subquery.SemiJoins;
 import terrane.query.sql.limit.DistinctOn;
 import terrane.query.sql.limit.Keyset;
@@ -58,6 +59,20 @@ public final class LimitPlanner {
         return select.readsOnlyTables() && SemiJoins.hasExists(select.root())
                 ? rewrite(select, SemiJoins::withExtremes)
                 : select;
+    }
+
+    /// The SELECT after [BandJoins], for DuckDB.
+    public AnalyzedSelect withBands(AnalyzedSelect select) throws InterruptedException {
+        if (!select.readsOnlyTables() || !BandJoins.isPossible(select.root())) {
+            return select;
+        }
+        return planner.bind(
+                        select.scans(),
+                        (binder, describer) ->
+                                new BandJoins(binder, describer::columns, _ -> 0)
+                                        .rewrite(select.root()))
+                .map(root -> select.with(root, select.scans()))
+                .orElse(select);
     }
 
     private interface Rewrite {

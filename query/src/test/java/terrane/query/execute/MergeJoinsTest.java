@@ -121,6 +121,75 @@ class MergeJoinsTest {
                         on);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {6, 7})
+    void joinsByADistanceAgreeWithDuckDb(int seed) throws Exception {
+        var random = new Random(seed);
+        try (var query = new Query(seed)) {
+            for (int i = 0; i < 30; i++) {
+                String kind = pick(random, "", "", "LEFT", "RIGHT", "SEMI", "ANTI");
+                var sides = pick(random, "l r", "l m", "m r", "m n", "m n").split(" ", -1);
+                String left = sides[0];
+                String right = sides[1];
+                String sql =
+                        "SELECT a.host, a.ts%s FROM %s a %s JOIN %s b ON a.host = b.host AND %s%s"
+                                .formatted(
+                                        kind.matches("SEMI|ANTI") ? "" : ", b.ts, b.core",
+                                        withInfinite(random, left, right.equals("n")),
+                                        kind,
+                                        withInfinite(random, right, right.equals("n")),
+                                        distance(random, left, right, kind.isEmpty()),
+                                        pick(random, "", " AND true", " AND a.core = b.core"));
+                assertThat(query.compare(sql)).as(sql).containsExactly(MERGED);
+            }
+        }
+    }
+
+    private static String withInfinite(Random random, String relation, boolean isPossible) {
+        // The macros for nanoseconds take no infinite times.
+        return isPossible && random.nextBoolean()
+                ? ("(SELECT host, core, if(%1$s_x < 3, if(core = 0, 'infinity',"
+                       + " '-infinity')::TIMESTAMP, ts::TIMESTAMP) AS ts FROM $%1$s)")
+                        .formatted(relation)
+                : "$" + relation;
+    }
+
+    private static String distance(Random random, String left, String right, boolean isInner) {
+        String earlier = shifted("a", left, "-", random);
+        String later = shifted("a", left, "+", random);
+        String other = shifted("b", right, "+", random);
+        String exact =
+                pick(
+                        random,
+                        "b.ts = %1$s",
+                        "b.ts BETWEEN %1$s AND a.ts",
+                        "b.ts BETWEEN %2$s AND %1$s",
+                        "b.ts > %1$s AND %2$s >= b.ts",
+                        "a.ts < b.ts AND b.ts < %2$s",
+                        "a.ts >= b.ts AND a.ts < %3$s");
+        return (isInner && random.nextBoolean()
+                        ? pick(
+                                random,
+                                "abs(epoch(a.ts) - epoch(b.ts)) <= 3",
+                                "b.ts >= a.ts AND date_diff('second', a.ts, b.ts) < 7")
+                        : exact)
+                .formatted(earlier, later, other);
+    }
+
+    /// As the rules write it.
+    private static String shifted(String alias, String relation, String sign, Random random) {
+        String step =
+                pick(
+                        random,
+                        "INTERVAL 6 SECONDS",
+                        "INTERVAL '1.0000005 s'",
+                        "INTERVAL '3000500 us'");
+        return (relation.matches("m|n")
+                        ? "%s.ts %s %s"
+                        : "__with_nanos(__cut_nanos(%s.ts) %s %s, %1$s.ts)")
+                .formatted(alias, sign, step);
+    }
+
     private static String pick(Random random, String... choices) {
         return choices[random.nextInt(choices.length)];
     }
@@ -206,7 +275,7 @@ class MergeJoinsTest {
         }
     }
 
-    /// Has the relations `l`, `r` and `m`. The last has other types of keys.
+    /// Has the relations `l` and `r`, and with other types of keys `m` and `n`.
     private final class Query implements AutoCloseable {
         private final DuckSession session =
                 database.session(database.clock().nanosAfter(Duration.ofMinutes(5)));
@@ -218,6 +287,7 @@ class MergeJoinsTest {
             fetch("l", "TIMESTAMP_NS", "BIGINT");
             fetch("r", "TIMESTAMP_NS", "BIGINT");
             fetch("m", "TIMESTAMP_MS", "SMALLINT");
+            fetch("n", "TIMESTAMP_MS", "BIGINT");
         }
 
         private void fetch(String name, String timeType, String coreType)

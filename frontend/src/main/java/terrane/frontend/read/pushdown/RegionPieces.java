@@ -70,10 +70,15 @@ public final class RegionPieces implements PieceSource.Parts {
 
     /// @param leaders by the relations of the pieces
     public static PieceSource source(
-            Map<String, List<LeaderHint>> leaders,
-            PieceLimits limits,
-            RegionStreams.Client client) {
+            Map<String, List<LeaderHint>> leaders, PieceLimits first, RegionStreams.Client client) {
         return new PieceSource() {
+            private PieceLimits limits = first;
+
+            @Override
+            public void takeAllRows() {
+                limits = new PieceLimits(Long.MAX_VALUE, limits.limits(), limits.takesPeriods());
+            }
+
             @Override
             public Parts compute(List<CutSelect.Piece> pieces) throws InterruptedException {
                 var probes =

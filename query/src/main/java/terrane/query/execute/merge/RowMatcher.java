@@ -7,6 +7,8 @@ import terrane.query.plan.MergeJoin;
 import terrane.query.plan.MergeJoin.Kind;
 import terrane.query.plan.MergeJoin.Match;
 
+import java.nio.ByteBuffer;
+
 /// Finds the partners of the left rows in one batch.
 final class RowMatcher {
     private static final RunCursor[] NONE = {};
@@ -18,11 +20,15 @@ final class RowMatcher {
     private final KeySpans spans;
     private final SideRows left;
     private final SideRows right;
+    private final boolean isBand;
     private int row;
     private int spanEnd;
 
     /// For the layers of the span's key.
     private RunCursor[] cursors = NONE;
+
+    /// They go through the partners of a row, so that the others need not go back for the next.
+    private RunCursor[] walkers = NONE;
 
     /// The layer in which the row's partners go on, if the result was full; else negative.
     private int pausedLayer = -1;
@@ -30,6 +36,7 @@ final class RowMatcher {
     /// @param left gets a row for each that `right` gets
     RowMatcher(RunIndex index, Batch batch, SideRows left, SideRows right) {
         this.join = index.join();
+        this.isBand = join.distance().least() < join.distance().most();
         this.index = index;
         this.batch = batch;
         this.times = batch.column(join.time().left());
@@ -53,9 +60,9 @@ final class RowMatcher {
             } else if (join.match() != Match.EQUAL) {
                 pickNearest(times.time(row));
             } else if (join.kind() == Kind.SEMI || join.kind() == Kind.ANTI) {
-                endRow(hasEqual(times.time(row)));
+                endRow(hasPartner(times.time(row)));
             } else {
-                pickEqual(times.time(row));
+                pickAll(times.time(row));
             }
         }
     }
@@ -63,10 +70,12 @@ final class RowMatcher {
     private void beginSpan() {
         spanEnd = spans.end(row);
         var key = spans.key(row);
-        cursors =
-                key == null
-                        ? NONE
-                        : index.layers(key).stream().map(RunCursor::new).toArray(RunCursor[]::new);
+        cursors = key == null ? NONE : newCursors(key);
+        walkers = key == null || !isBand ? cursors : newCursors(key);
+    }
+
+    private RunCursor[] newCursors(ByteBuffer key) {
+        return index.layers(key).stream().map(RunCursor::new).toArray(RunCursor[]::new);
     }
 
     private void endRow(boolean hasPartner) {
@@ -91,28 +100,32 @@ final class RowMatcher {
         }
     }
 
-    private boolean hasEqual(long time) {
+    private boolean hasPartner(long time) {
+        long last = join.distance().last(time);
         for (var cursor : cursors) {
-            cursor.seek(time, false);
-            if (isAt(cursor, time)) {
+            cursor.seek(join.distance().first(time), false);
+            if (isUpTo(cursor, last)) {
                 return true;
             }
         }
         return false;
     }
 
-    private static boolean isAt(RunCursor cursor, long time) {
-        return cursor.later().exists() && cursor.later().time == time;
+    private static boolean isUpTo(RunCursor cursor, long time) {
+        return cursor.later().exists() && cursor.later().time <= time;
     }
 
-    private void pickEqual(long time) {
+    private void pickAll(long time) {
+        long first = join.distance().first(time);
+        long last = join.distance().last(time);
         boolean hasPartner = false;
         for (int layer = Math.max(0, pausedLayer); layer < cursors.length; layer++) {
-            var cursor = cursors[layer];
+            var cursor = walkers[layer];
             if (layer != pausedLayer) {
-                cursor.seek(time, false);
+                cursors[layer].seek(first, false);
+                cursor.follow(cursors[layer]);
             }
-            for (; isAt(cursor, time); cursor.advance()) {
+            for (; isUpTo(cursor, last); cursor.advance()) {
                 if (left.isFull()) {
                     pausedLayer = layer;
                     return;

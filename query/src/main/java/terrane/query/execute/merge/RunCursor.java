@@ -51,6 +51,14 @@ final class RunCursor {
         return later;
     }
 
+    /// Goes to the place of another cursor in the same layer, but does not know its earlier row.
+    void follow(RunCursor other) {
+        run = other.run;
+        later.run = other.later.run;
+        later.row = other.later.row;
+        later.time = other.later.time;
+    }
+
     /// Goes before the rows of a time, or behind them.
     void seek(long time, boolean isBehind) {
         if (earlier.exists() && !isPassed(earlier.time, time, isBehind)) {

@@ -4,13 +4,19 @@ import static terrane.query.plan.OtherQueryException.unless;
 
 import terrane.query.plan.MergeJoin;
 import terrane.query.plan.MergeJoin.Match;
+import terrane.query.sql.analyze.Binder;
+import terrane.query.sql.analyze.SqlType;
+import terrane.query.sql.band.ExactShift;
+import terrane.query.sql.band.TimeBand;
 import terrane.query.sql.cut.relation.JoinTree;
 import terrane.query.sql.cut.relation.Trees;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.QueryNode;
 import terrane.query.sql.tree.RelationNode;
 
+import java.math.BigDecimal;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,6 +45,10 @@ final class JoinConditions {
                     List.of("TINYINT", "SMALLINT", "INTEGER", "BIGINT"),
                     List.of("TIMESTAMP_S", "TIMESTAMP_MS", "TIMESTAMP", "TIMESTAMP_NS"));
 
+    /// Their nanoseconds fit into 64 bits.
+    private static final double BAND_SECONDS_MAX = 1e9;
+
+    private final Binder binder;
     private final JoinSide left;
     private final JoinSide right;
     private final List<MergeJoin.Key> keys = new ArrayList<>();
@@ -46,9 +56,20 @@ final class JoinConditions {
     private final List<Expr> ofJoin;
     private Optional<MergeJoin.Key> time = Optional.empty();
     private Match match = Match.EQUAL;
+    private MergeJoin.Distance distance = MergeJoin.Distance.NONE;
+
+    /// Those that DuckDB compares as times, without rounding.
+    private final List<Pair> ofTimes = new ArrayList<>();
+
+    /// `match` holds between the right column, and the left one with so many seconds more.
+    private record Bound(Expr left, Expr right, Match match, BigDecimal seconds) {}
 
     /// @param written empty for a column of USING
     private record Pair(Expr left, Expr right, Match match, Optional<Expr> written) {
+        boolean isOf(Expr condition) {
+            return written.filter(condition::isAt).isPresent();
+        }
+
         boolean matchesNull() {
             return written.filter(each -> each.isForm("COMPARE_NOT_DISTINCT_FROM")).isPresent();
         }
@@ -57,7 +78,9 @@ final class JoinConditions {
     /// Adds the keys and the time to both sides.
     ///
     /// @throws terrane.query.plan.OtherQueryException if a merge cannot test what it would have to
-    JoinConditions(QueryNode select, RelationNode join, JoinSide left, JoinSide right) {
+    JoinConditions(
+            QueryNode select, RelationNode join, JoinSide left, JoinSide right, Binder binder) {
+        this.binder = binder;
         this.left = left;
         this.right = right;
         this.ofJoin = join.conditions().stream().flatMap(Trees::conjuncts).toList();
@@ -69,27 +92,144 @@ final class JoinConditions {
                                 .withParts()
                                 .filter(part -> part.withParts().anyMatch(join::isAt))
                                 .allMatch(JoinConditions::isInner);
-        var pairs =
+        var written =
                 Stream.concat(
-                                ofUsing(join),
-                                Stream.concat(
-                                                ofJoin.stream(),
-                                                takesWhere
-                                                        ? Trees.conjuncts(select).stream()
-                                                        : Stream.empty())
-                                        .flatMap(condition -> pair(condition).stream()))
+                                ofJoin.stream(),
+                                takesWhere ? Trees.conjuncts(select).stream() : Stream.empty())
                         .toList();
-        unless(!pairs.isEmpty(), "it compares nothing of both sides");
+        var pairs = Stream.concat(ofUsing(join), written.stream().flatMap(this::pairs)).toList();
+        takeAll(pairs, join.isAsOf());
+        if (time.isEmpty() && !join.isAsOf()) {
+            takeBounds(pairs);
+        }
+        if (time.isEmpty() && isInner) {
+            coverBand(written);
+        }
+        unless(time.isPresent(), "it compares no times");
+        unless(isInner || others().isEmpty(), "a partner must meet a further condition");
+    }
+
+    /// Takes the keys, and the time if it is equal or that of ASOF.
+    private void takeAll(List<Pair> pairs, boolean isAsOf) {
+        if (pairs.isEmpty()) {
+            return;
+        }
         var leftTypes = left.types(pairs.stream().map(Pair::left).toList());
         var rightTypes = right.types(pairs.stream().map(Pair::right).toList());
         for (int i = 0; i < pairs.size(); i++) {
             var pair = pairs.get(i);
-            boolean isTaken = take(pair, leftTypes.get(i), rightTypes.get(i), join.isAsOf());
+            var type = commonType(leftTypes.get(i), rightTypes.get(i));
+            type.filter(each -> each.startsWith("TIMESTAMP")).ifPresent(_ -> ofTimes.add(pair));
+            boolean isTaken =
+                    (!isAsOf && time.isEmpty() && takeShiftedEquality(pair))
+                            || take(pair, leftTypes.get(i), rightTypes.get(i), isAsOf);
             unless(isTaken || pair.written().isPresent(), "a merge cannot compare a key");
             pair.written().filter(_ -> isTaken).ifPresent(taken::add);
         }
-        unless(time.isPresent(), "it compares no times");
-        unless(isInner || others().isEmpty(), "a partner must meet a further condition");
+    }
+
+    /// The merge adds the interval itself, so that no side passes through DuckDB for it.
+    private boolean takeShiftedEquality(Pair pair) {
+        return pair.match() == Match.EQUAL
+                && !pair.matchesNull()
+                && bound(pair)
+                        .filter(bound -> bound.seconds().signum() != 0)
+                        .filter(bound -> takeDistance(List.of(bound)))
+                        .isPresent();
+    }
+
+    /// Takes the inequalities of two columns, if they bound their distance on both sides.
+    private void takeBounds(List<Pair> pairs) {
+        var byColumns = new LinkedHashMap<List<Optional<Expr>>, List<Pair>>();
+        for (var pair : pairs) {
+            bound(pair)
+                    .filter(bound -> bound.match() != Match.EQUAL)
+                    .map(bound ->
+                            List.of(
+                                    left.columns().qualify(bound.left()),
+                                    right.columns().qualify(bound.right())))
+                    .ifPresent(key ->
+                            byColumns.computeIfAbsent(key, _ -> new ArrayList<>()).add(pair));
+        }
+        for (var some : byColumns.values()) {
+            if (takeDistance(some.stream().flatMap(pair -> bound(pair).stream()).toList())) {
+                // A BETWEEN stays unless both of its halves are tested.
+                some.stream()
+                        .flatMap(pair -> pair.written().stream())
+                        .filter(condition ->
+                                !condition.isForm("COMPARE_BETWEEN")
+                                        || some.stream()
+                                                        .filter(each -> each.isOf(condition))
+                                                        .count()
+                                                == 2)
+                        .forEach(taken::add);
+                return;
+            }
+        }
+    }
+
+    /// Finds at least the partners; the conditions stay, and choose among them.
+    private void coverBand(List<Expr> conditions) {
+        for (var band : TimeBand.within(conditions, binder)) {
+            if (time.isEmpty()
+                    && right.computes(band.own())
+                    && left.computes(band.other())
+                    && Math.max(-band.least(), band.most()) < BAND_SECONDS_MAX) {
+                var least = BigDecimal.valueOf(band.least() - TimeBand.MARGIN_SECONDS);
+                var most = BigDecimal.valueOf(band.most() + TimeBand.MARGIN_SECONDS);
+                var _ =
+                        takeDistance(
+                                List.of(
+                                        new Bound(
+                                                band.other(), band.own(), Match.AT_OR_AFTER, least),
+                                        new Bound(
+                                                band.other(),
+                                                band.own(),
+                                                Match.AT_OR_BEFORE,
+                                                most)));
+            }
+        }
+    }
+
+    /// @return empty unless it compares two columns of times, each perhaps with an interval
+    private Optional<Bound> bound(Pair pair) {
+        return Optional.of(pair)
+                .filter(ofTimes::contains)
+                .flatMap(_ -> shift(pair.left(), left))
+                .flatMap(own ->
+                        shift(pair.right(), right)
+                                .map(other ->
+                                        new Bound(
+                                                own.column(),
+                                                other.column(),
+                                                pair.match(),
+                                                BigDecimal.valueOf(
+                                                        own.micros() - other.micros(), 6))));
+    }
+
+    private Optional<ExactShift> shift(Expr value, JoinSide side) {
+        return ExactShift.of(value, binder)
+                .filter(shift ->
+                        !shift.roundsNanos()
+                                || !new SqlType(side.types(List.of(shift.column())).getFirst())
+                                        .hasNanos());
+    }
+
+    /// @param bounds of the same columns
+    private boolean takeDistance(List<Bound> bounds) {
+        var first = bounds.getFirst();
+        String leftType = left.types(List.of(first.left())).getFirst();
+        String rightType = right.types(List.of(first.right())).getFirst();
+        var type = commonType(leftType, rightType).map(SqlType::new).filter(SqlType::isTimestamp);
+        if (type.isEmpty()) {
+            return false;
+        }
+        var found = new TimeDistance(type.get().unitsPerSecond());
+        bounds.forEach(bound -> found.require(bound.match(), bound.seconds()));
+        var bounded = found.bounded();
+        bounded.ifPresent(each -> distance = each);
+        var columns = new Pair(first.left(), first.right(), Match.EQUAL, Optional.empty());
+        return bounded.isPresent() && take(columns, leftType, rightType, false);
     }
 
     private static boolean isInner(RelationNode join) {
@@ -108,13 +248,20 @@ final class JoinConditions {
         return pairs.stream();
     }
 
-    private Optional<Pair> pair(Expr condition) {
-        var written = MATCHES.get(condition.node().path("type").asString(""));
-        if (written == null) {
-            return Optional.empty();
+    private Stream<Pair> pairs(Expr condition) {
+        if (condition.isForm("COMPARE_BETWEEN")) {
+            return Stream.concat(
+                    pair(condition, "input", "lower", Match.AT_OR_BEFORE).stream(),
+                    pair(condition, "input", "upper", Match.AT_OR_AFTER).stream());
         }
-        var first = Expr.of(condition.node().path("left"));
-        var second = Expr.of(condition.node().path("right"));
+        return Stream.ofNullable(MATCHES.get(condition.node().path("type").asString("")))
+                .flatMap(written -> pair(condition, "left", "right", written).stream());
+    }
+
+    private Optional<Pair> pair(
+            Expr condition, String firstField, String secondField, Match written) {
+        var first = Expr.of(condition.node().path(firstField));
+        var second = Expr.of(condition.node().path(secondField));
         if (left.computes(first) && right.computes(second)) {
             return Optional.of(new Pair(first, second, written, Optional.of(condition)));
         }
@@ -132,6 +279,7 @@ final class JoinConditions {
                 time.isEmpty()
                         && type.startsWith("TIMESTAMP")
                         && isEqual != isAsOf
+                        && pair.written().filter(each -> each.isForm("COMPARE_BETWEEN")).isEmpty()
                         && !pair.matchesNull();
         if (!isTime && !isEqual) {
             return false;
@@ -172,9 +320,22 @@ final class JoinConditions {
         return match;
     }
 
+    MergeJoin.Distance distance() {
+        return distance;
+    }
+
     /// Those of ON that the merge does not test.
     List<Expr> others() {
-        return ofJoin.stream().filter(each -> taken.stream().noneMatch(each::isAt)).toList();
+        return ofJoin.stream()
+                .filter(each -> !isTrue(each) && taken.stream().noneMatch(each::isAt))
+                .toList();
+    }
+
+    /// That stands for a condition that a scan has tested.
+    private static boolean isTrue(Expr condition) {
+        var literal = condition.node().path("literal");
+        return literal.path("kind").asString("").equals("BOOLEAN")
+                && literal.path("text").asString("").equalsIgnoreCase("true");
     }
 
     /// Removes those that the merge tests from the statement.

@@ -5,6 +5,8 @@ import static terrane.query.plan.OtherQueryException.unless;
 import terrane.query.execute.QueryDescriber;
 import terrane.query.plan.MergeJoin;
 import terrane.query.plan.MergeJoin.Output;
+import terrane.query.sql.analyze.Binder;
+import terrane.query.sql.band.TimeBand;
 import terrane.query.sql.cut.relation.FromColumns.Entry;
 import terrane.query.sql.cut.relation.JoinTree;
 import terrane.query.sql.cut.relation.Trees;
@@ -50,6 +52,13 @@ public record TimeJoin(JoinSide left, JoinSide right, MergeJoin merge, List<Stri
             return right;
         }
 
+        /// Whether it may compare two times by their distance.
+        public boolean mayHaveBand() {
+            var ofJoin = join.conditions().stream().flatMap(Trees::conjuncts);
+            return TimeBand.mayBeIn(
+                    Stream.concat(ofJoin, Trees.conjuncts(select).stream()).toList());
+        }
+
         private boolean isSwapped() {
             return join.joinType().equals("RIGHT");
         }
@@ -74,13 +83,14 @@ public record TimeJoin(JoinSide left, JoinSide right, MergeJoin merge, List<Stri
     ///
     /// @throws terrane.query.plan.OtherQueryException if a merge cannot do its work. The statement
     ///   is of no use then
-    public static TimeJoin take(Place place, String relation, QueryDescriber describer) {
+    public static TimeJoin take(
+            Place place, String relation, QueryDescriber describer, Binder binder) {
         var select = place.select();
         var join = place.join();
         var kind = kind(place);
         var left = new JoinSide(place.left(), describer);
         var right = new JoinSide(place.right(), describer);
-        var conditions = new JoinConditions(select, join, left, right);
+        var conditions = new JoinConditions(select, join, left, right, binder);
         var keyNames = join.usingColumns();
         var names =
                 new JoinNames(
@@ -109,7 +119,12 @@ public record TimeJoin(JoinSide left, JoinSide right, MergeJoin merge, List<Stri
                 "it needs a column of a type that a merge does not copy");
         var merge =
                 new MergeJoin(
-                        kind, conditions.keys(), conditions.time(), conditions.match(), outputs);
+                        kind,
+                        conditions.keys(),
+                        conditions.time(),
+                        conditions.match(),
+                        conditions.distance(),
+                        outputs);
         return new TimeJoin(left, right, merge, outputNames);
     }
 

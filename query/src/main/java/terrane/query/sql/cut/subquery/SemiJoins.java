@@ -17,6 +17,7 @@ import terrane.query.sql.tree.RelationNode;
 import terrane.query.sql.tree.SqlNodes;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -310,9 +311,19 @@ public final class SemiJoins {
     /// @param keys gets the items of that subquery
     private List<Expr> onKeys(Inner inner, List<Expr> keys) {
         var conditions = inner.correlated().stream().map(Trees::copy).toList();
-        for (var part : conditions.stream().flatMap(Trees::parts).toList()) {
-            if (part.is(Kind.COLUMN_REF) && inner.table().column(part).isPresent()) {
-                part.become(key(part, keys));
+        // Two bounds of one column make a band.
+        var bounded = new HashMap<Expr, Expr>();
+        for (var condition : conditions) {
+            for (var part : Trees.parts(condition).filter(Trees::isName).toList()) {
+                var column = inner.table().column(part);
+                if (column.isPresent()) {
+                    part.become(
+                            condition.isForm("COMPARE_EQUAL")
+                                    ? key(part, keys)
+                                    : Trees.copy(
+                                            bounded.computeIfAbsent(
+                                                    column.get(), _ -> key(part, keys))));
+                }
             }
         }
         return conditions;
