@@ -176,6 +176,9 @@ final class PieceRounds implements GivenQueries {
             if (PieceRefusal.of(e) != PieceRefusal.MANY_ROWS || !joinsLargeSides(all)) {
                 throw e;
             }
+            if (all.stream().anyMatch(PieceRounds::isGroupedByPartner)) {
+                throw PieceRefusal.MANY_GROUPS.exception(e); // each time would be a group
+            }
             source.takeAllRows();
             loadFirstOrAll(pieces);
         }
@@ -199,8 +202,13 @@ final class PieceRounds implements GivenQueries {
                                 && given.query().needs().contains(partner.relation()));
     }
 
+    private static boolean isGroupedByPartner(Piece piece) {
+        return piece.givens().stream()
+                .anyMatch(given -> given.meaning() instanceof CutSelect.Meaning.Period);
+    }
+
     private boolean hasManyRows(Piece piece) throws InterruptedException {
-        return piece.request().shape() instanceof Shape.Filtered
+        return (piece.request().shape() instanceof Shape.Filtered || isGroupedByPartner(piece))
                 && piece.missing(done).stream().allMatch(given -> given.meaning().isOptional())
                 && !hasFewerRows(fill(piece).getFirst(), COUNTS_MAX.getLast());
     }

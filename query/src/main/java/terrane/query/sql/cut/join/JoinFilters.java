@@ -146,7 +146,10 @@ public final class JoinFilters {
 
     private TimeFilters times(Pairing pairing) {
         return new TimeFilters(
-                pairing.leaf(), pairing.comparisons(), value -> type(value, pairing.partner()));
+                pairing.leaf(),
+                pairing.comparisons(),
+                value -> type(value, pairing.partner()),
+                scope.binder());
     }
 
     private List<JoinFilter> filters(Pairing pairing, boolean isOfSmaller) {

@@ -5,7 +5,9 @@ import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.query.plan.CutSelect.Meaning;
 import terrane.query.plan.TimeValue;
+import terrane.query.sql.analyze.Binder;
 import terrane.query.sql.analyze.SqlType;
+import terrane.query.sql.band.ExactShift;
 import terrane.query.sql.cut.relation.Comparison;
 import terrane.query.sql.cut.relation.FlatRelation;
 import terrane.query.sql.cut.relation.TimeNumbers;
@@ -25,32 +27,60 @@ import java.util.stream.Stream;
 final class TimeFilters {
     private static final TimeValue ANY = new TimeValue(1, 0);
 
+    private static final long MICROS = 1_000_000;
+
     private final FlatRelation table;
     private final List<Compared> all = new ArrayList<>();
 
     /// @param subject what is compared, as a shift of the time
     /// @param type of the comparison's value
-    private record Compared(Comparison comparison, ShiftedTime subject, SqlType type) {
+    /// @param addedSeconds to that value, of which the condition has the sum
+    private record Compared(
+            Comparison comparison, ShiftedTime subject, SqlType type, long addedSeconds) {
         Expr number() {
             return TimeNumbers.of(comparison.value(), type);
         }
 
         TimeValue shifted(long seconds) {
-            return TimeNumbers.value(type, -seconds);
+            return TimeNumbers.value(type, addedSeconds - seconds);
         }
     }
 
     /// @param types gives none unless an expression depends on nothing but a row of the partner
     TimeFilters(
-            JoinLeaf leaf, List<Comparison> comparisons, Function<Expr, Optional<SqlType>> types) {
+            JoinLeaf leaf,
+            List<Comparison> comparisons,
+            Function<Expr, Optional<SqlType>> types,
+            Binder binder) {
         this.table = leaf.table().orElseThrow();
         var time = table.scan().table().schema().timeIndex();
         for (var comparison : comparisons) {
             var subject = subject(leaf, comparison);
             subject.flatMap(_ -> types.apply(comparison.value()))
                     .filter(type -> TimeNumbers.isExact(time, type))
-                    .ifPresent(type -> all.add(new Compared(comparison, subject.get(), type)));
+                    .map(type -> new Compared(comparison, subject.get(), type, 0))
+                    .map(whole -> withoutInterval(whole, types, binder).orElse(whole))
+                    .ifPresent(all::add);
         }
+    }
+
+    /// DuckDB would take longer to add an interval to each time of a large partner than to read it.
+    private static Optional<Compared> withoutInterval(
+            Compared whole, Function<Expr, Optional<SqlType>> types, Binder binder) {
+        var written = whole.comparison();
+        var shift =
+                ExactShift.of(written.value(), binder)
+                        .filter(each -> each.micros() != 0 && each.micros() % MICROS == 0)
+                        .orElse(null);
+        if (shift == null) {
+            return Optional.empty();
+        }
+        var plain =
+                new Comparison(
+                        written.subject(), shift.column(), written.isLower(), written.isUpper());
+        return types.apply(shift.column())
+                .filter(type -> type.isTimestamp() && !(shift.roundsNanos() && type.hasNanos()))
+                .map(type -> new Compared(plain, whole.subject(), type, shift.micros() / MICROS));
     }
 
     private static Optional<ShiftedTime> subject(JoinLeaf leaf, Comparison comparison) {
