@@ -7,7 +7,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 import java.util.List;
 
-/// A join by a distance of times has the same rows with buckets as without.
+/// A join by a distance of times has the same rows with buckets as without, and a subquery for the
+/// nearest row as an ASOF join.
 @ExtendWith(CaseCluster.Shared.class)
 class BandJoinPropertyTest {
     private static final String NOTE = "has buckets as keys";
@@ -100,6 +101,68 @@ class BandJoinPropertyTest {
                 .formatted(
                         dice.pick("INTERVAL 3 SECONDS", "INTERVAL '9 s'", "INTERVAL '2500 ms'"),
                         dice.pick("0", "3", "4.5"));
+    }
+
+    @Test
+    void nearestRowsOfSubqueriesAreDuckDbs(CaseCluster cluster) throws Exception {
+        try (var session = open(cluster, "nearest_subqueries")) {
+            int joined = 0;
+            for (int round = 0; round < Dice.rounds(40); round++) {
+                String query = "SELECT count(*), sum(hash(q)) FROM (%s) q".formatted(nearest());
+                assertThat(session.checkAgainstDuckDb(query, dice).error()).as(query).isEmpty();
+                var analysis = session.runOnce("EXPLAIN ANALYZE " + query).rows().getFirst();
+                joined += analysis.contains("has become an ASOF join") ? 1 : 0;
+            }
+            assertThat(joined).isGreaterThan(Dice.rounds(40) / 3);
+        }
+    }
+
+    private String nearest() {
+        String sign = dice.pick("<", "<=", ">", ">=");
+        String rows =
+                "FROM %s b WHERE %s %s %s%s%s"
+                        .formatted(
+                                relation(),
+                                dice.pick("b.ts", "ts"),
+                                sign,
+                                dice.pick("a.ts", "a.ts", "a.seen", "a.ts + INTERVAL 3 SECONDS"),
+                                dice.pick(
+                                        "",
+                                        " AND a.host = b.host",
+                                        " AND host = a.host AND n = a.n"),
+                                dice.pick("", " AND b.n > 2", " AND reverse(b.n::STRING) > '2'"));
+        String first =
+                "%s ORDER BY ts %s LIMIT %s"
+                        .formatted(
+                                rows,
+                                sign.startsWith("<") == (dice.below(8) > 0) ? "DESC" : "ASC",
+                                dice.pick("1", "1", "1", "1", "1 OFFSET 1"));
+        String scalar =
+                dice.below(2) == 0
+                        ? "(SELECT %s %s)"
+                                .formatted(
+                                        dice.pick("b.n", "seen", "n - a.n", "coalesce(n, 7)", "1"),
+                                        first)
+                        : "(SELECT %s %s)"
+                                .formatted(
+                                        dice.pick(
+                                                "max(ts)",
+                                                "min(b.ts)",
+                                                "count(*)",
+                                                "count(seen)",
+                                                "sum(n) - a.n",
+                                                "max(n) + count(*)",
+                                                "count(DISTINCT n)"),
+                                        rows);
+        return dice.pick(
+                        "SELECT *, %2$s FROM %1$s a WHERE n > 0",
+                        "SELECT a.ts, %2$s AS x, %2$s AS y FROM %1$s a WHERE n > 0",
+                        "SELECT host, count(%2$s) FROM %1$s a WHERE n > 0 GROUP BY 1",
+                        "SELECT ts FROM %1$s a WHERE n > 0 AND hash(%2$s) %% 2 = 0",
+                        "SELECT * FROM %1$s a, LATERAL (SELECT n AS m, seen %3$s) l WHERE n > 0",
+                        "SELECT a.ts, l.* FROM %1$s a LEFT JOIN LATERAL (SELECT * %3$s) l ON true"
+                                + " WHERE a.n > 0")
+                .formatted(relation(), scalar, first);
     }
 
     @Test

@@ -6,28 +6,13 @@ import terrane.duckdb.DuckDatabase;
 import terrane.duckdb.DuckSession;
 import terrane.query.plan.CutSelect;
 import terrane.query.result.RowSink;
-import terrane.query.sql.analyze.Binder;
-import terrane.query.sql.band.BandJoins;
 import terrane.query.sql.rest.SmallRests;
-import terrane.query.sql.tree.KnownTrees;
-import terrane.query.sql.tree.QueryNode;
-import terrane.query.sql.tree.SqlAst;
-import terrane.query.sql.tree.SqlNodes;
 
 import java.time.Duration;
-import java.util.List;
-import java.util.regex.Pattern;
 
 /// Runs a [CutSelect]: has its pieces computed, and runs the rest, in DuckDB unless it is small and
 /// simple.
 public final class CutExecutor {
-    /// With fewer rows, DuckDB compares all pairs before [BandJoins] has ended.
-    private static final int BAND_ROWS_MIN = 2_048;
-
-    /// One behind the beginning of a join or of a subquery, as DuckDB prints them.
-    private static final Pattern INEQUALITY =
-            Pattern.compile("(?s)\\A(?>.*?(?:JOIN| , |\\(SELECT )).*?(?: [<>]=? |BETWEEN)");
-
     private final DuckDatabase database;
     private final GroupPasses passes;
     private final SmallRests rests;
@@ -71,8 +56,9 @@ public final class CutExecutor {
             if (trySmallRest(select, session, relations, sink)) {
                 return true;
             }
-            String merged = new MergeJoins(session, relations, sink::note).apply(select.sql());
-            String sql = withBands(merged, session, relations, sink);
+            var pairs = new PairedRows(session, relations, sink::note);
+            var merges = new MergeJoins(session, relations, sink::note);
+            String sql = pairs.withBands(merges.apply(pairs.withNearestJoins(select.sql())));
             var results = new Results(session, () -> relations.prepare(sql), source::isExact, sink);
             return relations.run(sql, rest -> session.withEnoughMemory(_ -> results.read(rest)));
         } catch (TerraneException.Rejected e) {
@@ -81,30 +67,6 @@ public final class CutExecutor {
             }
             // A near value may fail where the exact one does not, as in `ln(median(v))`.
             return false;
-        }
-    }
-
-    /// @return the rest after [BandJoins]
-    private static String withBands(
-            String sql, DuckSession session, FetchedRelations relations, RowSink sink)
-            throws InterruptedException {
-        if (relations.rowCount() < BAND_ROWS_MIN || !INEQUALITY.matcher(sql).find()) {
-            return sql;
-        }
-        if (!BandJoins.isPossible(QueryNode.of(SqlAst.query(session, sql)))) {
-            return sql;
-        }
-        var root = QueryNode.of(SqlAst.query(session, relations.prepare(sql)));
-        SqlNodes.removePositions(root.node());
-        var describer = new QueryDescriber(session, new KnownTrees(), List.of());
-        var binder = new Binder(session, BandJoins.CONSTANT_FUNCTIONS, new Binder.Answers());
-        try {
-            var changed =
-                    new BandJoins(binder, describer::columns, relations::rowCount).rewrite(root);
-            changed.ifPresent(_ -> sink.note("a join by a distance of times has buckets as keys"));
-            return changed.map(describer::print).orElse(sql);
-        } catch (Binder.Interrupted e) {
-            throw e.original();
         }
     }
 

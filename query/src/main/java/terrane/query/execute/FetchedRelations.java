@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// The relations of one query whose rows come from datanodes. Each is lent to DuckDB, streamed to
 /// it, or copied into a temporary table.
@@ -99,13 +100,15 @@ final class FetchedRelations {
         return true;
     }
 
-    /// About how many rows all have.
-    long rowCount() {
-        return rowCounts.values().stream().mapToLong(Long::longValue).sum()
-                + lentRows.values().stream()
-                        .flatMap(rows -> rows.batches().stream())
-                        .mapToLong(LentRows.Batch::rowCount)
-                        .sum();
+    /// How many have about so many rows, or more.
+    long countWithRows(long rowsMin) {
+        var ofLent =
+                lentRows.values().stream()
+                        .map(rows ->
+                                rows.batches().stream().mapToLong(LentRows.Batch::rowCount).sum());
+        return Stream.concat(rowCounts.values().stream(), ofLent)
+                .filter(count -> count >= rowsMin)
+                .count();
     }
 
     /// About how many rows the tables in a relation have; those that are lent count as none.

@@ -24,11 +24,13 @@ import terrane.query.sql.tree.SqlNodes;
 import tools.jackson.databind.JsonNode;
 
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// Takes the large joins by keys and a time from the DuckDB of a frontend, and gives it their rows
 /// as streams (decision 0144). DuckDB keeps each join that does not fit.
@@ -36,7 +38,7 @@ final class MergeJoins {
     /// With fewer rows on its left side, DuckDB's `ASOF`, which sorts both sides, is as fast.
     private static final long ROWS_MIN = 1 << 18;
 
-    /// Its hash join is as fast unless both sides have so many times that, or it has a band.
+    /// Its hash join is as fast unless both sides have so many times that.
     private static final int HASH_FACTOR = 4;
 
     /// As DuckDB prints them.
@@ -80,34 +82,50 @@ final class MergeJoins {
 
     private String rewrite(String written) throws InterruptedException {
         String sql = written;
-        var tried = new HashSet<JsonNode>();
+        var tried = new HashSet<Try>();
+        var refusals = new LinkedHashMap<JsonNode, String>();
         while (true) {
             var root = QueryNode.of(SqlAst.query(session, relations.prepare(sql)));
             SqlNodes.removePositions(root.node());
             var place =
                     TimeJoin.within(root.node()).stream()
-                            .filter(each -> isLarge(each) && !tried.contains(each.join().node()))
+                            .flatMap(
+                                    each -> Stream.concat(Stream.of(each), each.swapped().stream()))
+                            .filter(each -> isLarge(each) && !tried.contains(Try.of(each)))
                             .findFirst()
                             .orElse(null);
             if (place == null) {
+                refusals.values()
+                        .forEach(reason ->
+                                notes.accept("DuckDB runs a large join, because " + reason));
                 return sql;
             }
-            tried.add(place.join().node().deepCopy());
+            var next = Try.of(place);
+            tried.add(next);
             try {
                 sql = merge(root, place, "__merge_" + tried.size());
+                refusals.remove(next.join());
                 notes.accept("the frontend merges a join by time");
             } catch (OtherQueryException e) {
-                notes.accept("DuckDB runs a large join, because " + e.reason());
+                refusals.putIfAbsent(next.join(), e.reason());
             }
         }
     }
 
+    private record Try(JsonNode join, boolean isSwapped) {
+        static Try of(TimeJoin.Place place) {
+            return new Try(place.join().node().deepCopy(), place.isSwapped());
+        }
+    }
+
+    /// For a range, DuckDB would compare each row with all others of its key.
     private boolean isLarge(TimeJoin.Place place) {
         long left = orderedRows(place.left());
-        long both = Math.min(left, orderedRows(place.right()));
+        long right = orderedRows(place.right());
         return place.join().isAsOf()
                 ? left >= rowsMin
-                : both >= HASH_FACTOR * rowsMin || (both >= rowsMin && place.mayHaveBand());
+                : Math.min(left, right) >= HASH_FACTOR * rowsMin
+                        || (right >= rowsMin && place.mayHaveRange());
     }
 
     private long orderedRows(RelationNode side) {

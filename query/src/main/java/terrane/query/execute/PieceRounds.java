@@ -10,6 +10,7 @@ import terrane.query.plan.CutSelect;
 import terrane.query.plan.CutSelect.Piece;
 import terrane.query.plan.PieceRefusal;
 
+import java.sql.ResultSet;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -23,6 +24,8 @@ final class PieceRounds implements GivenQueries {
     /// Pieces are counted up to each of these in turn, so that it takes no longer than the rows of
     /// the smallest. For the first two, a datanode fetches only the files that it needs.
     private static final List<Integer> COUNTS_MAX = List.of(1 << 12, 1 << 16, 1 << 18, 1 << 20);
+
+    private static final int RANGES_MIN = 1 << 16;
 
     /// Failures that all rows in the place of the first ones would not avoid.
     private static final Set<PieceRefusal> NEEDS_OTHER_CUT =
@@ -186,10 +189,29 @@ final class PieceRounds implements GivenQueries {
 
     private boolean joinsLargeSides(List<Piece> all) throws InterruptedException {
         for (var piece : all) {
+            if (hasManyRanges(piece)) {
+                return true;
+            }
             for (var partner : all) {
                 if (isJoinedByTime(piece, partner) && hasManyRows(piece) && hasManyRows(partner)) {
                     return true;
                 }
+            }
+        }
+        return false;
+    }
+
+    /// Whether its times must lie in the ranges of a partner that has too many for periods.
+    private boolean hasManyRanges(Piece piece) throws InterruptedException {
+        for (var given : piece.givens()) {
+            if (given.meaning() instanceof CutSelect.Meaning.Times times
+                    && times.isRange()
+                    && given.query().isReady(done)
+                    && run(
+                            "FROM (%s) LIMIT 1 OFFSET %d"
+                                    .formatted(given.query().sql(), RANGES_MIN),
+                            ResultSet::next)) {
+                return true;
             }
         }
         return false;

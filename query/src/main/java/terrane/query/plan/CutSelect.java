@@ -385,7 +385,10 @@ public record CutSelect(
         record LabelValues(String label, boolean hasNull) implements Meaning {}
 
         /// A filter that the rest implies: the time lies between the values of a row with its keys.
-        record Times(List<Lookup.Key> keys, TimeValue lower, TimeValue upper) implements Meaning {}
+        ///
+        /// @param isRange whether it is compared by inequalities alone
+        record Times(List<Lookup.Key> keys, TimeValue lower, TimeValue upper, boolean isRange)
+                implements Meaning {}
 
         /// A filter that the statement implies: the time lies in a cell that a [CellSearch] finds.
         /// The query lacks a FROM clause before it, and selects the cells that may pass.

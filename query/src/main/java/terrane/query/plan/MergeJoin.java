@@ -6,9 +6,9 @@ import java.util.List;
 ///
 /// @param keys must be equal
 /// @param time is compared as `match` says
-/// @param distance counts only for [Match#EQUAL]
+/// @param range counts only for [Match#EQUAL]
 public record MergeJoin(
-        Kind kind, List<Key> keys, Key time, Match match, Distance distance, List<Output> outputs) {
+        Kind kind, List<Key> keys, Key time, Match match, Range range, List<Output> outputs) {
     public MergeJoin {
         keys = List.copyOf(keys);
         outputs = List.copyOf(outputs);
@@ -22,8 +22,7 @@ public record MergeJoin(
         ANTI
     }
 
-    /// Which right rows are partners of a left one: all at a [Distance] from it, or the nearest
-    /// one.
+    /// Which right rows are partners of a left one: all in its [Range], or the nearest one.
     public enum Match {
         EQUAL,
         AT_OR_BEFORE,
@@ -43,35 +42,49 @@ public record MergeJoin(
         }
     }
 
-    /// By how many of its units the time of a partner is later than that of a left row.
-    ///
-    /// @param matchesInfinite whether two equal infinite times are partners. No shift moves these
-    public record Distance(long least, long most, boolean matchesInfinite) {
-        public static final Distance NONE = new Distance(0, 0, true);
+    /// The times of the partners of a left row.
+    public record Range(End first, End last) {
+        /// Only the time in one column.
+        public static Range at(int place) {
+            return new Range(new End(place, 0, false), new End(place, 0, false));
+        }
 
+        public boolean isPoint() {
+            return first.equals(last);
+        }
+    }
+
+    /// The time in a left column, and so many of its units more.
+    ///
+    /// @param isOpen whether that time itself lies outside of the range
+    public record End(int place, long added, boolean isOpen) {
+        /// As DuckDB holds it; no interval moves it.
         private static final long INFINITE = Long.MAX_VALUE;
 
-        /// The earliest time of a partner.
-        public long first(long time) {
-            return isInfinite(time) ? time : Math.max(-INFINITE + 1, added(time, least));
+        /// For the first end: the latest time that lies before the range.
+        public long before(long time) {
+            long moved = moved(time, -INFINITE + 1, INFINITE);
+            return isOpen && !isBeyond(time, -1) ? moved : moved - 1;
         }
 
-        /// The latest time of a partner.
-        public long last(long time) {
-            if (isInfinite(time)) {
-                return matchesInfinite ? time : time - 1;
+        /// For the last end: the latest time that lies in the range.
+        public long upTo(long time) {
+            long moved = moved(time, -INFINITE, INFINITE - 1);
+            return isOpen && !isBeyond(time, 1) ? moved - 1 : moved;
+        }
+
+        /// Whether the sum lies behind all finite times on one side.
+        private boolean isBeyond(long time, int sign) {
+            return Math.abs(time) != INFINITE
+                    && Long.signum(added) == sign
+                    && time * sign >= INFINITE - added * sign;
+        }
+
+        private long moved(long time, long least, long most) {
+            if (Math.abs(time) == INFINITE) {
+                return time;
             }
-            return Math.min(INFINITE - 1, added(time, most));
-        }
-
-        private static boolean isInfinite(long time) {
-            return time == INFINITE || time == -INFINITE;
-        }
-
-        private static long added(long time, long units) {
-            long sum = time + units;
-            boolean overflows = ((time ^ sum) & (units ^ sum)) < 0;
-            return overflows ? Long.signum(units) * INFINITE : sum;
+            return isBeyond(time, 1) ? most : isBeyond(time, -1) ? least : time + added;
         }
     }
 

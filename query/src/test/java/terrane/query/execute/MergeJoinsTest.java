@@ -145,11 +145,39 @@ class MergeJoinsTest {
         }
     }
 
+    @Test
+    void joinsWithPeriodsAgreeWithDuckDb() throws Exception {
+        var random = new Random(8);
+        String periods =
+                "(SELECT host, if(m_x < 1, '-infinity', ts::TIMESTAMP) AS since, if(m_x > 124,"
+                        + " 'infinity', ts + to_seconds(m_n * 3)) AS until FROM $m) p";
+        try (var query = new Query(8)) {
+            for (int i = 0; i < 12; i++) {
+                String sql =
+                        "SELECT since, until, ts, n_n FROM %s ON p.host = n.host AND %s"
+                                .formatted(
+                                        pick(
+                                                        random,
+                                                        "%s JOIN $n n",
+                                                        "$n n JOIN %s",
+                                                        "%s LEFT JOIN $n n",
+                                                        "$n n RIGHT JOIN %s")
+                                                .formatted(periods),
+                                        pick(
+                                                random,
+                                                "ts BETWEEN since AND until",
+                                                "since < ts AND until > ts",
+                                                "ts >= since - INTERVAL 3 SECONDS AND ts < until"));
+                assertThat(query.compare(sql)).as(sql).containsExactly(MERGED);
+            }
+        }
+    }
+
     private static String withInfinite(Random random, String relation, boolean isPossible) {
         // The macros for nanoseconds take no infinite times.
         return isPossible && random.nextBoolean()
                 ? ("(SELECT host, core, if(%1$s_x < 3, if(core = 0, 'infinity',"
-                       + " '-infinity')::TIMESTAMP, ts::TIMESTAMP) AS ts FROM $%1$s)")
+                                + " '-infinity')::TIMESTAMP, ts::TIMESTAMP) AS ts FROM $%1$s)")
                         .formatted(relation)
                 : "$" + relation;
     }

@@ -99,7 +99,7 @@ public final class PieceConstants {
                 listed.predicate(column, wanted).ifPresent(forIndex::add);
                 yield listed.filter(column, wanted);
             }
-            case Meaning.Times(var keys, var lower, var upper) ->
+            case Meaning.Times(var keys, var lower, var upper, _) ->
                     filter(partner(sql, keys).ranges(lower, upper));
             case Meaning.Cells cells ->
                     mayHavePeriods

@@ -49,8 +49,9 @@ public final class MergedRows {
     public static Optional<MergedRows> of(MappedRows left, RunIndex index) {
         var join = index.join();
         var right = index.rows();
+        var end = new MergeJoin.Key(join.range().last().place(), join.time().right(), false);
         boolean hasEqualTypes =
-                Stream.concat(join.keys().stream(), Stream.of(join.time()))
+                Stream.concat(join.keys().stream(), Stream.of(join.time(), end))
                         .allMatch(key -> left.type(key.left()).equals(right.type(key.right())));
         long rowBytes =
                 join.outputs().stream()

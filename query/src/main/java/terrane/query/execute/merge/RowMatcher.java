@@ -17,6 +17,7 @@ final class RowMatcher {
     private final RunIndex index;
     private final Batch batch;
     private final MappedColumn times;
+    private final MappedColumn ends;
     private final KeySpans spans;
     private final SideRows left;
     private final SideRows right;
@@ -36,10 +37,11 @@ final class RowMatcher {
     /// @param left gets a row for each that `right` gets
     RowMatcher(RunIndex index, Batch batch, SideRows left, SideRows right) {
         this.join = index.join();
-        this.isBand = join.distance().least() < join.distance().most();
+        this.isBand = !join.range().isPoint();
         this.index = index;
         this.batch = batch;
         this.times = batch.column(join.time().left());
+        this.ends = batch.column(join.range().last().place());
         this.spans = new KeySpans(batch, join.keys(), MergeJoin.Key::left);
         this.left = left;
         this.right = right;
@@ -55,7 +57,7 @@ final class RowMatcher {
             if (row == spanEnd) {
                 beginSpan();
             }
-            if (times.isNull(row)) {
+            if (times.isNull(row) || ends.isNull(row)) {
                 endRow(false);
             } else if (join.match() != Match.EQUAL) {
                 pickNearest(times.time(row));
@@ -101,9 +103,9 @@ final class RowMatcher {
     }
 
     private boolean hasPartner(long time) {
-        long last = join.distance().last(time);
+        long last = join.range().last().upTo(ends.time(row));
         for (var cursor : cursors) {
-            cursor.seek(join.distance().first(time), false);
+            cursor.seek(join.range().first().before(time), true);
             if (isUpTo(cursor, last)) {
                 return true;
             }
@@ -116,13 +118,13 @@ final class RowMatcher {
     }
 
     private void pickAll(long time) {
-        long first = join.distance().first(time);
-        long last = join.distance().last(time);
+        long before = join.range().first().before(time);
+        long last = join.range().last().upTo(ends.time(row));
         boolean hasPartner = false;
         for (int layer = Math.max(0, pausedLayer); layer < cursors.length; layer++) {
             var cursor = walkers[layer];
             if (layer != pausedLayer) {
-                cursors[layer].seek(first, false);
+                cursors[layer].seek(before, true);
                 cursor.follow(cursors[layer]);
             }
             for (; isUpTo(cursor, last); cursor.advance()) {

@@ -11,7 +11,6 @@ import terrane.query.sql.tree.Expr.Kind;
 import terrane.query.sql.tree.FunctionKinds;
 import terrane.query.sql.tree.QueryNode;
 import terrane.query.sql.tree.RelationNode;
-import terrane.query.sql.tree.SelectNames;
 import terrane.query.sql.tree.SqlNodes;
 
 import tools.jackson.databind.node.ObjectNode;
@@ -19,13 +18,11 @@ import tools.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
-import java.util.stream.Stream;
 
 /// Keeps DuckDB from comparing each row of a series with each other one (decision 0147).
 ///
@@ -156,7 +153,7 @@ public final class BandJoins {
                 .flatMap(leaf -> bands.stream().map(band -> new Choice(leaf, band)))
                 .filter(each -> has(each.leaf(), each.band().own(), clause.select()))
                 .filter(each -> !has(each.leaf(), each.band().other(), clause.select()))
-                .filter(each -> canGetColumn(each.leaf(), clause.select()))
+                .filter(each -> new AddedColumns(clause.select(), each.leaf().name()).canHide())
                 .findFirst();
     }
 
@@ -174,32 +171,6 @@ public final class BandJoins {
                         .anyMatch(each -> each.name().equalsIgnoreCase(path.getFirst()));
     }
 
-    /// Whether nothing but the stars among the items reads all columns of a relation.
-    private static boolean canGetColumn(RelationNode leaf, QueryNode select) {
-        var name = List.of(leaf.name().toLowerCase(Locale.ROOT));
-        var own =
-                Stream.of(
-                                select.items().stream()
-                                        .filter(item ->
-                                                !item.isPlainStar() || item.isColumnsStar()),
-                                select.conditions().stream(),
-                                select.groups().stream(),
-                                select.having().stream(),
-                                select.modifiers().stream()
-                                        .filter(key -> !SelectNames.isAll(key.node())),
-                                select.from()
-                                        .withParts()
-                                        .flatMap(join -> join.conditions().stream()))
-                        .flatMap(each -> each);
-        return own.noneMatch(each -> each.has(Kind.STAR) || each.has(Kind.POSITIONAL_REFERENCE))
-                && select.node().findParents("column_names").stream()
-                        .noneMatch(column -> LinearReader.name(Expr.of(column)).equals(name))
-                && select.node().findParents("relation_name").stream()
-                        .map(Expr::of)
-                        .filter(star -> star.starRelation().equalsIgnoreCase(leaf.name()))
-                        .allMatch(star -> select.items().stream().anyMatch(star::isAt));
-    }
-
     private void addBuckets(Clause clause, Choice choice, String column) {
         var band = choice.band();
         var leaf = choice.leaf();
@@ -209,7 +180,7 @@ public final class BandJoins {
         twice.nameAs(column);
         var rows = QueryNode.allOf(RelationNode.of(leaf.node().deepCopy()));
         rows.addItem(twice);
-        hide(column, leaf, clause.select());
+        new AddedColumns(clause.select(), leaf.name()).hide(column, leaf);
         var doubled = RelationNode.subquery(rows, leaf.name());
         leaf.node().removeAll().setAll(doubled.node());
 
@@ -225,23 +196,5 @@ public final class BandJoins {
     private Expr bucket(Expr time, double addedSeconds, double length) {
         var bucket = binder.parse(BUCKET.formatted(addedSeconds, length));
         return Trees.replaceNames(bucket, _ -> Optional.of(time)).orElseThrow();
-    }
-
-    private static void hide(String column, RelationNode leaf, QueryNode select) {
-        boolean isSeen =
-                select.from()
-                        .withParts()
-                        .noneMatch(join ->
-                                join.kind() == RelationNode.Kind.JOIN
-                                        && join.isFilteringJoin()
-                                        && join.right().withParts().anyMatch(leaf::isAt));
-        for (var item : select.items()) {
-            if (isSeen
-                    && item.is(Kind.STAR)
-                    && (item.starRelation().isEmpty()
-                            || item.starRelation().equalsIgnoreCase(leaf.name()))) {
-                item.node().withArray("exclude_list").add(column);
-            }
-        }
     }
 }

@@ -1,5 +1,5 @@
-/// Gives a join whose times lie within a constant distance of each other a bucket of time as a key.
-/// The written conditions stay, so a distance may be too large, and never too small.
+/// Rewrites joins by inequalities of times, for which DuckDB would pair each row of a series with
+/// each other one. A rewrite is used only if DuckDB gives the changed statement the same columns.
 @NullMarked
 package terrane.query.sql.band;
 

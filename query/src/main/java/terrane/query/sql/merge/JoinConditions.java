@@ -5,22 +5,16 @@ import static terrane.query.plan.OtherQueryException.unless;
 import terrane.query.plan.MergeJoin;
 import terrane.query.plan.MergeJoin.Match;
 import terrane.query.sql.analyze.Binder;
-import terrane.query.sql.analyze.SqlType;
-import terrane.query.sql.band.ExactShift;
-import terrane.query.sql.band.TimeBand;
 import terrane.query.sql.cut.relation.JoinTree;
 import terrane.query.sql.cut.relation.Trees;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.QueryNode;
 import terrane.query.sql.tree.RelationNode;
 
-import java.math.BigDecimal;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Divides the conditions of a join into equal keys, a comparison of times, and the others.
@@ -35,20 +29,7 @@ final class JoinConditions {
                     "COMPARE_LESSTHANOREQUALTO", Match.AT_OR_AFTER,
                     "COMPARE_LESSTHAN", Match.AFTER);
 
-    /// Types whose values are equal only if their bytes are.
-    private static final Pattern KEY_TYPE =
-            Pattern.compile("VARCHAR|BLOB|DATE|U?(?:TINYINT|SMALLINT|INTEGER|BIGINT)|TIMESTAMP.*");
-
-    /// DuckDB compares two types of one list in the later one.
-    private static final List<List<String>> WIDENINGS =
-            List.of(
-                    List.of("TINYINT", "SMALLINT", "INTEGER", "BIGINT"),
-                    List.of("TIMESTAMP_S", "TIMESTAMP_MS", "TIMESTAMP", "TIMESTAMP_NS"));
-
-    /// Their nanoseconds fit into 64 bits.
-    private static final double BAND_SECONDS_MAX = 1e9;
-
-    private final Binder binder;
+    private final RangeConditions ranges;
     private final JoinSide left;
     private final JoinSide right;
     private final List<MergeJoin.Key> keys = new ArrayList<>();
@@ -56,31 +37,17 @@ final class JoinConditions {
     private final List<Expr> ofJoin;
     private Optional<MergeJoin.Key> time = Optional.empty();
     private Match match = Match.EQUAL;
-    private MergeJoin.Distance distance = MergeJoin.Distance.NONE;
+    private Optional<MergeJoin.Range> range = Optional.empty();
 
     /// Those that DuckDB compares as times, without rounding.
-    private final List<Pair> ofTimes = new ArrayList<>();
-
-    /// `match` holds between the right column, and the left one with so many seconds more.
-    private record Bound(Expr left, Expr right, Match match, BigDecimal seconds) {}
-
-    /// @param written empty for a column of USING
-    private record Pair(Expr left, Expr right, Match match, Optional<Expr> written) {
-        boolean isOf(Expr condition) {
-            return written.filter(condition::isAt).isPresent();
-        }
-
-        boolean matchesNull() {
-            return written.filter(each -> each.isForm("COMPARE_NOT_DISTINCT_FROM")).isPresent();
-        }
-    }
+    private final List<ComparedPair> ofTimes = new ArrayList<>();
 
     /// Adds the keys and the time to both sides.
     ///
     /// @throws terrane.query.plan.OtherQueryException if a merge cannot test what it would have to
     JoinConditions(
             QueryNode select, RelationNode join, JoinSide left, JoinSide right, Binder binder) {
-        this.binder = binder;
+        this.ranges = new RangeConditions(left, right, binder);
         this.left = left;
         this.right = right;
         this.ofJoin = join.conditions().stream().flatMap(Trees::conjuncts).toList();
@@ -100,155 +67,66 @@ final class JoinConditions {
         var pairs = Stream.concat(ofUsing(join), written.stream().flatMap(this::pairs)).toList();
         takeAll(pairs, join.isAsOf());
         if (time.isEmpty() && !join.isAsOf()) {
-            takeBounds(pairs);
+            ranges.ofBounds(ofTimes).ifPresent(this::take);
         }
         if (time.isEmpty() && isInner) {
-            coverBand(written);
+            ranges.covering(written).ifPresent(this::take);
         }
         unless(time.isPresent(), "it compares no times");
         unless(isInner || others().isEmpty(), "a partner must meet a further condition");
     }
 
     /// Takes the keys, and the time if it is equal or that of ASOF.
-    private void takeAll(List<Pair> pairs, boolean isAsOf) {
+    private void takeAll(List<ComparedPair> pairs, boolean isAsOf) {
         if (pairs.isEmpty()) {
             return;
         }
-        var leftTypes = left.types(pairs.stream().map(Pair::left).toList());
-        var rightTypes = right.types(pairs.stream().map(Pair::right).toList());
+        var leftTypes = left.types(pairs.stream().map(ComparedPair::left).toList());
+        var rightTypes = right.types(pairs.stream().map(ComparedPair::right).toList());
         for (int i = 0; i < pairs.size(); i++) {
             var pair = pairs.get(i);
-            var type = commonType(leftTypes.get(i), rightTypes.get(i));
-            type.filter(each -> each.startsWith("TIMESTAMP")).ifPresent(_ -> ofTimes.add(pair));
-            boolean isTaken =
-                    (!isAsOf && time.isEmpty() && takeShiftedEquality(pair))
-                            || take(pair, leftTypes.get(i), rightTypes.get(i), isAsOf);
+            if (ComparedPair.commonType(leftTypes.get(i), rightTypes.get(i))
+                    .filter(type -> type.startsWith("TIMESTAMP"))
+                    .isPresent()) {
+                ofTimes.add(pair);
+                var shifted =
+                        Optional.of(pair)
+                                .filter(_ -> !isAsOf && time.isEmpty())
+                                .flatMap(ranges::ofEquality);
+                if (shifted.isPresent()) {
+                    take(shifted.get());
+                    continue;
+                }
+            }
+            boolean isTaken = take(pair, leftTypes.get(i), rightTypes.get(i), isAsOf);
             unless(isTaken || pair.written().isPresent(), "a merge cannot compare a key");
             pair.written().filter(_ -> isTaken).ifPresent(taken::add);
         }
     }
 
-    /// The merge adds the interval itself, so that no side passes through DuckDB for it.
-    private boolean takeShiftedEquality(Pair pair) {
-        return pair.match() == Match.EQUAL
-                && !pair.matchesNull()
-                && bound(pair)
-                        .filter(bound -> bound.seconds().signum() != 0)
-                        .filter(bound -> takeDistance(List.of(bound)))
-                        .isPresent();
-    }
-
-    /// Takes the inequalities of two columns, if they bound their distance on both sides.
-    private void takeBounds(List<Pair> pairs) {
-        var byColumns = new LinkedHashMap<List<Optional<Expr>>, List<Pair>>();
-        for (var pair : pairs) {
-            bound(pair)
-                    .filter(bound -> bound.match() != Match.EQUAL)
-                    .map(bound ->
-                            List.of(
-                                    left.columns().qualify(bound.left()),
-                                    right.columns().qualify(bound.right())))
-                    .ifPresent(key ->
-                            byColumns.computeIfAbsent(key, _ -> new ArrayList<>()).add(pair));
-        }
-        for (var some : byColumns.values()) {
-            if (takeDistance(some.stream().flatMap(pair -> bound(pair).stream()).toList())) {
-                // A BETWEEN stays unless both of its halves are tested.
-                some.stream()
-                        .flatMap(pair -> pair.written().stream())
-                        .filter(condition ->
-                                !condition.isForm("COMPARE_BETWEEN")
-                                        || some.stream()
-                                                        .filter(each -> each.isOf(condition))
-                                                        .count()
-                                                == 2)
-                        .forEach(taken::add);
-                return;
-            }
-        }
-    }
-
-    /// Finds at least the partners; the conditions stay, and choose among them.
-    private void coverBand(List<Expr> conditions) {
-        for (var band : TimeBand.within(conditions, binder)) {
-            if (time.isEmpty()
-                    && right.computes(band.own())
-                    && left.computes(band.other())
-                    && Math.max(-band.least(), band.most()) < BAND_SECONDS_MAX) {
-                var least = BigDecimal.valueOf(band.least() - TimeBand.MARGIN_SECONDS);
-                var most = BigDecimal.valueOf(band.most() + TimeBand.MARGIN_SECONDS);
-                var _ =
-                        takeDistance(
-                                List.of(
-                                        new Bound(
-                                                band.other(), band.own(), Match.AT_OR_AFTER, least),
-                                        new Bound(
-                                                band.other(),
-                                                band.own(),
-                                                Match.AT_OR_BEFORE,
-                                                most)));
-            }
-        }
-    }
-
-    /// @return empty unless it compares two columns of times, each perhaps with an interval
-    private Optional<Bound> bound(Pair pair) {
-        return Optional.of(pair)
-                .filter(ofTimes::contains)
-                .flatMap(_ -> shift(pair.left(), left))
-                .flatMap(own ->
-                        shift(pair.right(), right)
-                                .map(other ->
-                                        new Bound(
-                                                own.column(),
-                                                other.column(),
-                                                pair.match(),
-                                                BigDecimal.valueOf(
-                                                        own.micros() - other.micros(), 6))));
-    }
-
-    private Optional<ExactShift> shift(Expr value, JoinSide side) {
-        return ExactShift.of(value, binder)
-                .filter(shift ->
-                        !shift.roundsNanos()
-                                || !new SqlType(side.types(List.of(shift.column())).getFirst())
-                                        .hasNanos());
-    }
-
-    /// @param bounds of the same columns
-    private boolean takeDistance(List<Bound> bounds) {
-        var first = bounds.getFirst();
-        String leftType = left.types(List.of(first.left())).getFirst();
-        String rightType = right.types(List.of(first.right())).getFirst();
-        var type = commonType(leftType, rightType).map(SqlType::new).filter(SqlType::isTimestamp);
-        if (type.isEmpty()) {
-            return false;
-        }
-        var found = new TimeDistance(type.get().unitsPerSecond());
-        bounds.forEach(bound -> found.require(bound.match(), bound.seconds()));
-        var bounded = found.bounded();
-        bounded.ifPresent(each -> distance = each);
-        var columns = new Pair(first.left(), first.right(), Match.EQUAL, Optional.empty());
-        return bounded.isPresent() && take(columns, leftType, rightType, false);
+    private void take(RangeConditions.Found found) {
+        time = Optional.of(found.time());
+        range = Optional.of(found.range());
+        taken.addAll(found.tested());
     }
 
     private static boolean isInner(RelationNode join) {
         return JoinTree.plainType(join).equals("INNER") && !join.isAsOf();
     }
 
-    private Stream<Pair> ofUsing(RelationNode join) {
+    private Stream<ComparedPair> ofUsing(RelationNode join) {
         int equalCount = JoinTree.equalColumns(join).size();
-        var pairs = new ArrayList<Pair>();
+        var pairs = new ArrayList<ComparedPair>();
         for (String name : join.usingColumns()) {
             var column = Expr.column(List.of(name));
             unless(left.computes(column) && right.computes(column), "a key is not in both sides");
             var own = pairs.size() < equalCount ? Match.EQUAL : Match.AT_OR_BEFORE;
-            pairs.add(new Pair(column, column, own, Optional.empty()));
+            pairs.add(new ComparedPair(column, column, own, Optional.empty()));
         }
         return pairs.stream();
     }
 
-    private Stream<Pair> pairs(Expr condition) {
+    private Stream<ComparedPair> pairs(Expr condition) {
         if (condition.isForm("COMPARE_BETWEEN")) {
             return Stream.concat(
                     pair(condition, "input", "lower", Match.AT_OR_BEFORE).stream(),
@@ -258,19 +136,20 @@ final class JoinConditions {
                 .flatMap(written -> pair(condition, "left", "right", written).stream());
     }
 
-    private Optional<Pair> pair(
+    private Optional<ComparedPair> pair(
             Expr condition, String firstField, String secondField, Match written) {
         var first = Expr.of(condition.node().path(firstField));
         var second = Expr.of(condition.node().path(secondField));
         if (left.computes(first) && right.computes(second)) {
-            return Optional.of(new Pair(first, second, written, Optional.of(condition)));
+            return Optional.of(new ComparedPair(first, second, written, Optional.of(condition)));
         }
-        return Optional.of(new Pair(second, first, written.flipped(), Optional.of(condition)))
+        return Optional.of(
+                        new ComparedPair(second, first, written.flipped(), Optional.of(condition)))
                 .filter(_ -> left.computes(second) && right.computes(first));
     }
 
-    private boolean take(Pair pair, String leftType, String rightType, boolean isAsOf) {
-        String type = commonType(leftType, rightType).orElse(null);
+    private boolean take(ComparedPair pair, String leftType, String rightType, boolean isAsOf) {
+        String type = ComparedPair.commonType(leftType, rightType).orElse(null);
         if (type == null) {
             return false;
         }
@@ -279,7 +158,7 @@ final class JoinConditions {
                 time.isEmpty()
                         && type.startsWith("TIMESTAMP")
                         && isEqual != isAsOf
-                        && pair.written().filter(each -> each.isForm("COMPARE_BETWEEN")).isEmpty()
+                        && !pair.isHalf()
                         && !pair.matchesNull();
         if (!isTime && !isEqual) {
             return false;
@@ -298,16 +177,6 @@ final class JoinConditions {
         return true;
     }
 
-    private static Optional<String> commonType(String left, String right) {
-        if (left.equals(right)) {
-            return Optional.of(left).filter(type -> KEY_TYPE.matcher(type).matches());
-        }
-        return WIDENINGS.stream()
-                .filter(types -> types.contains(left) && types.contains(right))
-                .map(types -> types.get(Math.max(types.indexOf(left), types.indexOf(right))))
-                .findFirst();
-    }
-
     List<MergeJoin.Key> keys() {
         return keys;
     }
@@ -320,22 +189,15 @@ final class JoinConditions {
         return match;
     }
 
-    MergeJoin.Distance distance() {
-        return distance;
+    MergeJoin.Range range() {
+        return range.orElseGet(() -> MergeJoin.Range.at(time().left()));
     }
 
     /// Those of ON that the merge does not test.
     List<Expr> others() {
         return ofJoin.stream()
-                .filter(each -> !isTrue(each) && taken.stream().noneMatch(each::isAt))
+                .filter(each -> !Trees.isTrue(each) && taken.stream().noneMatch(each::isAt))
                 .toList();
-    }
-
-    /// That stands for a condition that a scan has tested.
-    private static boolean isTrue(Expr condition) {
-        var literal = condition.node().path("literal");
-        return literal.path("kind").asString("").equals("BOOLEAN")
-                && literal.path("text").asString("").equalsIgnoreCase("true");
     }
 
     /// Removes those that the merge tests from the statement.

@@ -6,10 +6,11 @@ import terrane.query.execute.QueryDescriber;
 import terrane.query.plan.MergeJoin;
 import terrane.query.plan.MergeJoin.Output;
 import terrane.query.sql.analyze.Binder;
-import terrane.query.sql.band.TimeBand;
+import terrane.query.sql.cut.relation.Comparison;
 import terrane.query.sql.cut.relation.FromColumns.Entry;
 import terrane.query.sql.cut.relation.JoinTree;
 import terrane.query.sql.cut.relation.Trees;
+import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.QueryNode;
 import terrane.query.sql.tree.RelationNode;
 
@@ -17,6 +18,7 @@ import tools.jackson.databind.JsonNode;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -31,7 +33,9 @@ public record TimeJoin(JoinSide left, JoinSide right, MergeJoin merge, List<Stri
                             + "|DATE|TIMESTAMP[A-Z_ ]*|VARCHAR|JSON|BLOB");
 
     /// A join in the FROM clause of a SELECT.
-    public record Place(QueryNode select, RelationNode join) {
+    ///
+    /// @param isSwapped whether its right side is the left one of the merge
+    public record Place(QueryNode select, RelationNode join, boolean isSwapped) {
         /// The side of which a merge goes through all rows.
         public RelationNode left() {
             return isSwapped() ? join.right() : join.left();
@@ -52,15 +56,24 @@ public record TimeJoin(JoinSide left, JoinSide right, MergeJoin merge, List<Stri
             return right;
         }
 
-        /// Whether it may compare two times by their distance.
-        public boolean mayHaveBand() {
+        /// Whether a time of one side may have to lie in a range that the other has.
+        public boolean mayHaveRange() {
             var ofJoin = join.conditions().stream().flatMap(Trees::conjuncts);
-            return TimeBand.mayBeIn(
-                    Stream.concat(ofJoin, Trees.conjuncts(select).stream()).toList());
+            var all = Stream.concat(ofJoin, Trees.conjuncts(select).stream());
+            return all.anyMatch(each ->
+                    Trees.parts(each).filter(Trees::isName).map(Expr::path).distinct().count() > 1
+                            && Comparison.within(each).stream()
+                                    .anyMatch(half -> !half.isEquality()));
         }
 
-        private boolean isSwapped() {
-            return join.joinType().equals("RIGHT");
+        /// The same join with its sides in the other roles, which only a range can need.
+        public Optional<Place> swapped() {
+            return Optional.of(new Place(select, join, true))
+                    .filter(_ ->
+                            join.joinType().equals("INNER")
+                                    && !join.isAsOf()
+                                    && !join.hasKeys()
+                                    && mayHaveRange());
         }
     }
 
@@ -73,7 +86,9 @@ public record TimeJoin(JoinSide left, JoinSide right, MergeJoin merge, List<Stri
                 var select = QueryNode.of(part);
                 select.from().withParts().toList().reversed().stream()
                         .filter(each -> each.kind() == RelationNode.Kind.JOIN)
-                        .forEach(join -> places.add(new Place(select, join)));
+                        .forEach(join ->
+                                places.add(
+                                        new Place(select, join, join.joinType().equals("RIGHT"))));
             }
         }
         return places;
@@ -123,7 +138,7 @@ public record TimeJoin(JoinSide left, JoinSide right, MergeJoin merge, List<Stri
                         conditions.keys(),
                         conditions.time(),
                         conditions.match(),
-                        conditions.distance(),
+                        conditions.range(),
                         outputs);
         return new TimeJoin(left, right, merge, outputNames);
     }
@@ -140,7 +155,7 @@ public record TimeJoin(JoinSide left, JoinSide right, MergeJoin merge, List<Stri
         unless(
                 type.matches(place.join().isAsOf() ? "INNER|LEFT" : "INNER|LEFT|RIGHT|SEMI|ANTI"),
                 "a merge does not find the right rows without a partner");
-        return place.isSwapped() ? MergeJoin.Kind.LEFT : MergeJoin.Kind.valueOf(type);
+        return type.equals("RIGHT") ? MergeJoin.Kind.LEFT : MergeJoin.Kind.valueOf(type);
     }
 
     /// @param keyNames those of USING, which mean the left side

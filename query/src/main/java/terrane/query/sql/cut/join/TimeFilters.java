@@ -104,7 +104,8 @@ final class TimeFilters {
                 new Meaning.Times(
                         keys(others),
                         lower.map(each -> each.shifted(each.subject().most())).orElse(ANY),
-                        upper.map(each -> each.shifted(each.subject().least())).orElse(ANY));
+                        upper.map(each -> each.shifted(each.subject().least())).orElse(ANY),
+                        all.stream().noneMatch(each -> each.comparison().isEquality()));
         return Optional.of(part(meaning, others, List.of(lower, upper))).filter(_ -> !isEmpty());
     }
 

@@ -101,6 +101,13 @@ public final class Trees {
                 && constant.node().path("literal").path("kind").asString("").startsWith("NULL");
     }
 
+    /// Such a constant stands for each condition that a scan has tested.
+    public static boolean isTrue(Expr condition) {
+        var literal = condition.node().path("literal");
+        return literal.path("kind").asString("").equals("BOOLEAN")
+                && literal.path("text").asString("").equalsIgnoreCase("true");
+    }
+
     /// Whether a SELECT makes one row of several.
     public static boolean isGrouping(QueryNode select, FunctionKinds functions) {
         return select.hasGroups() || isAggregating(select, functions);
