@@ -342,7 +342,9 @@ public final class QueryPlanner {
     }
 
     private SelectPlan tuned(AnalyzedSelect select) throws InterruptedException {
-        return planner.plan(planner.limits().withBands(planner.withoutUnusedColumns(select)));
+        var limits = planner.limits();
+        return planner.plan(
+                limits.withBands(limits.withNearestJoins(planner.withoutUnusedColumns(select))));
     }
 
     /// Plans for reads that go to followers.

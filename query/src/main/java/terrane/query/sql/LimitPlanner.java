@@ -6,6 +6,7 @@ import terrane.query.plan.ParsedQuery;
 import terrane.query.plan.TableScan;
 import terrane.query.sql.analyze.Binder;
 import terrane.query.sql.band.BandJoins;
+import terrane.query.sql.band.NearestJoins;
 import terrane.query.sql.cut.subquery.SemiJoins;
 import terrane.query.sql.limit.DistinctOn;
 import terrane.query.sql.limit.Keyset;
@@ -59,6 +60,19 @@ public final class LimitPlanner {
         return select.readsOnlyTables() && SemiJoins.hasExists(select.root())
                 ? rewrite(select, SemiJoins::withExtremes)
                 : select;
+    }
+
+    /// The SELECT after [NearestJoins], for DuckDB.
+    public AnalyzedSelect withNearestJoins(AnalyzedSelect select) throws InterruptedException {
+        if (!select.readsOnlyTables() || !NearestJoins.isPossible(select.root())) {
+            return select;
+        }
+        return planner.bind(
+                        select.scans(),
+                        (binder, describer) ->
+                                new NearestJoins(binder, describer::columns).rewrite(select.root()))
+                .map(root -> select.with(root, select.scans()))
+                .orElse(select);
     }
 
     /// The SELECT after [BandJoins], for DuckDB.

@@ -97,6 +97,14 @@ public final class OrdinaryQueries {
               a.usage_user > 99 AND a.usage_system > 99
             as-of-all: SELECT avg(a.usage_user - b.usage_system) FROM %1$s a ASOF JOIN %1$s b ON \
               a.hostname = b.hostname AND a.greptime_timestamp > b.greptime_timestamp
+            reading-before: SELECT avg(usage_user - (SELECT usage_user FROM %1$s b WHERE \
+              b.hostname = a.hostname AND b.greptime_timestamp < a.greptime_timestamp ORDER BY \
+              b.greptime_timestamp DESC LIMIT 1)) FROM %1$s a WHERE usage_user > 90
+            half-minute-before: SELECT a.team, max(b.usage_system) FROM %1$s a JOIN %1$s b ON \
+              a.hostname = b.hostname AND b.greptime_timestamp BETWEEN a.greptime_timestamp - \
+              INTERVAL 30 SECOND AND a.greptime_timestamp WHERE a.usage_user > 90 GROUP BY 1
+            profile: SELECT region, count(DISTINCT hostname), count(DISTINCT usage_user), \
+              count(DISTINCT usage_idle), median(usage_user), mad(usage_user) FROM %1$s GROUP BY 1
             after-peaks: SELECT c.region, avg(c.usage_idle) FROM (SELECT hostname, \
               min(greptime_timestamp) AS peak FROM %1$s WHERE usage_user > 90 GROUP BY 1) p JOIN \
               %1$s c ON c.hostname = p.hostname AND c.greptime_timestamp BETWEEN peak AND peak + \
