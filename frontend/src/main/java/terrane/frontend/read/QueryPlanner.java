@@ -341,10 +341,14 @@ public final class QueryPlanner {
         return new QueryPlan.OnFrontend(plan);
     }
 
+    /// The joins of one table stay as they are, so that several datanodes can still share them.
     private SelectPlan tuned(AnalyzedSelect select) throws InterruptedException {
         var limits = planner.limits();
+        var narrow = planner.withoutUnusedColumns(select);
         return planner.plan(
-                limits.withBands(limits.withNearestJoins(planner.withoutUnusedColumns(select))));
+                narrow.hasOneMention()
+                        ? narrow
+                        : limits.withBands(limits.withNearestJoins(narrow)));
     }
 
     /// Plans for reads that go to followers.

@@ -40,11 +40,6 @@ public final class BandJoins {
                                     .split(" ")),
                     Map.of());
 
-    /// Only times and dates have both functions. The infinite ones share a bucket.
-    private static final String BUCKET =
-            "CASE WHEN isfinite(x) THEN floor((epoch(x) + '%s'::DOUBLE) / '%s'::DOUBLE)::BIGINT"
-                    + " WHEN x IS NOT NULL THEN 0 END";
-
     private final Binder binder;
     private final Function<QueryNode, List<ResultColumn>> describer;
     private final ToLongFunction<RelationNode> sizes;
@@ -193,8 +188,13 @@ public final class BandJoins {
         clause.holder().set(clause.field(), SqlNodes.and(all));
     }
 
+    /// Only times and dates have both functions. The infinite ones share a bucket.
     private Expr bucket(Expr time, double addedSeconds, double length) {
-        var bucket = binder.parse(BUCKET.formatted(addedSeconds, length));
+        var bucket =
+                binder.parse(
+                        ("CASE WHEN isfinite(x) THEN floor((epoch(x) + '%s'::DOUBLE) /"
+                             + " '%s'::DOUBLE)::BIGINT WHEN x IS NOT NULL THEN 0 END")
+                                .formatted(addedSeconds, length));
         return Trees.replaceNames(bucket, _ -> Optional.of(time)).orElseThrow();
     }
 }

@@ -123,6 +123,6 @@ public record TimeBand(Expr own, Expr other, double least, double most) {
     }
 
     private TimeBand flipped() {
-        return new TimeBand(other, own, -most, -least);
+        return new TimeBand(/* own= */ other, /* other= */ own, -most, -least);
     }
 }
