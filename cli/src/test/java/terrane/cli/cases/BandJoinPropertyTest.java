@@ -21,7 +21,8 @@ class BandJoinPropertyTest {
         session.execute(
                 """
                 CREATE TABLE t (host STRING PRIMARY KEY, ts TIMESTAMP(9) TIME INDEX, n INT,
-                  seen TIMESTAMP(3), day DATE) PARTITION ON COLUMNS (host) (host < 'h1', host >= 'h1');
+                  seen TIMESTAMP(3), day DATE)
+                PARTITION ON COLUMNS (host) (host < 'h1', host >= 'h1');
                 CREATE TABLE s (host STRING PRIMARY KEY, ts TIMESTAMP(3) TIME INDEX, n INT,
                   seen TIMESTAMP(3), day DATE)
                 """);
@@ -29,8 +30,9 @@ class BandJoinPropertyTest {
             session.execute(
                     """
                     INSERT INTO %s SELECT 'h' || i %% 3,
-                      make_timestamp_ns((i - 700) * 1000000000 + if(r %% 2 = 0, 0, r * 9001)), r %% 10,
-                      make_timestamp(nullif(r %% 50, 0) * 7000000), DATE '1970-01-01' + (i // 9)::INT
+                      make_timestamp_ns((i - 700) * 1000000000 + if(r %% 2 = 0, 0, r * 9001)),
+                      r %% 10, make_timestamp(nullif(r %% 50, 0) * 7000000),
+                      DATE '1970-01-01' + (i // 9)::INT
                     FROM (SELECT i, (hash(i + %d) %% 100000)::BIGINT AS r FROM range(1500) a(i))
                     """
                             .formatted(table, dice.below(999)));

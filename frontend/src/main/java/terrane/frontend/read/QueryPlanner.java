@@ -54,7 +54,7 @@ import java.util.Optional;
 /// | `PUSHDOWN` | [SelectPlanner#cut] finds pieces that are smaller than their tables |
 /// | `INTERVALS` | it has a [TimeLimit], but no piece has only the rows that it needs |
 /// | `KEYSET` | it has a [Keyset] |
-/// | `STAGES` | a subquery alone would run by one of the last two; or only its percentiles have pieces |
+/// | `STAGES` | a subquery would run by one of the last two, or only percentiles have pieces |
 /// | `DATANODE` | one datanode leads all regions that the statement reads |
 /// | `DISTRIBUTED` | one table; [SelectPlanner#distribute] can divide the statement |
 /// | `FRONTEND` | everything else |

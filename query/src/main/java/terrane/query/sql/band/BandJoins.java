@@ -193,7 +193,7 @@ public final class BandJoins {
         var bucket =
                 binder.parse(
                         ("CASE WHEN isfinite(x) THEN floor((epoch(x) + '%s'::DOUBLE) /"
-                             + " '%s'::DOUBLE)::BIGINT WHEN x IS NOT NULL THEN 0 END")
+                                        + " '%s'::DOUBLE)::BIGINT WHEN x IS NOT NULL THEN 0 END")
                                 .formatted(addedSeconds, length));
         return Trees.replaceNames(bucket, _ -> Optional.of(time)).orElseThrow();
     }
