@@ -582,17 +582,17 @@ class FrontendServerTest {
                 .contains("[\"method\",\"ROWS: ", "AGGREGATES is not possible: it ");
         assertThat(output(sql("EXPLAIN SELECT stddev(usage) FROM cpu")))
                 .contains("[\"method\",\"PUSHDOWN: ", "groups with spread(usage) of cpu");
-        assertThat(output(sql("EXPLAIN SELECT mad(usage) FROM cpu")))
+        assertThat(output(sql("EXPLAIN SELECT mad(usage::FLOAT) FROM cpu")))
                 .contains("[\"method\",\"DATANODE: ", "ROWS is not possible: it ")
                 .contains("PUSHDOWN is not possible: mad needs all rows")
                 .contains("\"duckdb plan\",", "mad");
         cluster.lead(FakeCluster.hint(regions.get(1), 2, 2), true);
         await().untilAsserted(() ->
-                assertThat(output(sql("EXPLAIN SELECT mad(usage) FROM cpu")))
+                assertThat(output(sql("EXPLAIN SELECT mad(usage::FLOAT) FROM cpu")))
                         .contains("[\"method\",\"FRONTEND: ")
                         .contains("DATANODE is not possible: several datanodes")
                         .contains("DISTRIBUTED is not possible: mad needs the rows"));
-        assertThat(output(sql("EXPLAIN SELECT host, mad(usage) FROM cpu GROUP BY host")))
+        assertThat(output(sql("EXPLAIN SELECT host, mad(usage::FLOAT) FROM cpu GROUP BY host")))
                 .contains("[\"method\",\"DISTRIBUTED: ")
                 .contains("[\"on each datanode\",\"SELECT host, ")
                 .doesNotContain("on the frontend\"");

@@ -279,6 +279,8 @@ class MergeJoinsTest {
                                     + " b.ts AND l_n < r_n",
                             "SELECT count(*) FROM $l a JOIN $r b ON a.l_d = b.r_d AND a.ts IS NOT"
                                     + " DISTINCT FROM b.ts",
+                            "SELECT count(*) FROM $l a JOIN $m b ON a.host = b.host AND l_x = m_x"
+                                    + " AND a.ts BETWEEN b.ts AND b.ts + INTERVAL 1 HOUR",
                             "SELECT max(COLUMNS('_n')) FROM $l JOIN $r USING (host, ts)",
                             "SELECT 1 FROM $l a JOIN $r b ON a.host = b.host AND l_x = r_x WHERE"
                                     + " a.ts = b.ts USING SAMPLE 0 ROWS",

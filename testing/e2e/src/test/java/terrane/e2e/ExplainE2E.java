@@ -117,7 +117,7 @@ class ExplainE2E {
 
     @Test
     void duckDbReadsEveryRegion(TestCluster cluster) throws Exception {
-        var rows = analyze(cluster, "SELECT mad(used) FROM explained");
+        var rows = analyze(cluster, "SELECT mad(used::FLOAT) FROM explained");
         assertThat(rows).hasSize(3);
         assertThat(rows.getFirst().path("notes").asString())
                 .contains("AGGREGATES is not possible", "ROWS is not possible");

@@ -67,6 +67,7 @@ final class JoinConditions {
         var pairs = Stream.concat(ofUsing(join), written.stream().flatMap(this::pairs)).toList();
         takeAll(pairs, join.isAsOf());
         if (time.isEmpty() && !join.isAsOf()) {
+            unless(pairs.stream().noneMatch(this::isOtherKey), "DuckDB has a further key");
             ranges.ofBounds(ofTimes).ifPresent(this::take);
         }
         if (time.isEmpty() && isInner) {
@@ -102,6 +103,12 @@ final class JoinConditions {
             unless(isTaken || pair.written().isPresent(), "a merge cannot compare a key");
             pair.written().filter(_ -> isTaken).ifPresent(taken::add);
         }
+    }
+
+    /// Without it, a long range could have far more rows than the result.
+    private boolean isOtherKey(ComparedPair pair) {
+        return pair.match() == Match.EQUAL
+                && pair.written().filter(each -> taken.stream().noneMatch(each::isAt)).isPresent();
     }
 
     private void take(RangeConditions.Found found) {

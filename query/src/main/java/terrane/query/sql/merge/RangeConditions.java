@@ -47,15 +47,23 @@ record RangeConditions(JoinSide left, JoinSide right, Binder binder) {
                 : between(bound, bound, pair.written().stream().toList());
     }
 
-    /// Takes the first lower bound of a right time that has an upper one too.
+    /// Takes a lower and an upper bound of one right time. Two by one left value are mostly
+    /// nearest.
     ///
     /// @param pairs those that DuckDB compares as times
     Optional<Found> ofBounds(List<ComparedPair> pairs) {
+        return ofBounds(pairs, true).or(() -> ofBounds(pairs, false));
+    }
+
+    private Optional<Found> ofBounds(List<ComparedPair> pairs, boolean needsOneValue) {
         for (var first : pairs) {
             for (var second : pairs) {
                 var lower = bound(first);
                 var upper = bound(second);
-                if (!lower.isLower() || !upper.isUpper() || !haveOneTime(lower, upper)) {
+                if (!lower.isLower()
+                        || !upper.isUpper()
+                        || !areSame(lower.right(), upper.right(), right)
+                        || (needsOneValue && !areSame(lower.left(), upper.left(), left))) {
                     continue;
                 }
                 boolean isOne =
@@ -74,10 +82,8 @@ record RangeConditions(JoinSide left, JoinSide right, Binder binder) {
         return Optional.empty();
     }
 
-    private boolean haveOneTime(Bound lower, Bound upper) {
-        return right.columns()
-                .qualify(lower.right())
-                .equals(right.columns().qualify(upper.right()));
+    private static boolean areSame(Expr one, Expr other, JoinSide side) {
+        return side.columns().qualify(one).equals(side.columns().qualify(other));
     }
 
     /// A range with at least the partners; the conditions stay, and choose among them.

@@ -10,6 +10,7 @@ import terrane.query.sql.cut.relation.FlatRelation;
 import terrane.query.sql.cut.relation.FromColumns;
 import terrane.query.sql.cut.relation.GroupedSelect;
 import terrane.query.sql.cut.relation.Projection;
+import terrane.query.sql.cut.relation.SketchCall;
 import terrane.query.sql.cut.relation.Trees;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.QueryNode;
@@ -74,7 +75,7 @@ public final class AggregateBranches {
     public static int divide(
             QueryNode select, Map<String, TableScan> scans, CutScope scope, int mentionsMax) {
         var written = GroupedSelect.aggregates(select, scope);
-        if (written.stream().noneMatch(AggregateNeeds::mayNeedPiece)) {
+        if (written.stream().noneMatch(AggregateNeeds::mayNeedPiece) || hasWrapped(select, scope)) {
             return 0;
         }
         try {
@@ -89,6 +90,16 @@ public final class AggregateBranches {
         } catch (OtherQueryException e) {
             return 0;
         }
+    }
+
+    /// Scans compute sketches and the first elements of lists only with the calls around them.
+    private static boolean hasWrapped(QueryNode select, CutScope scope) {
+        return Trees.results(select).stream()
+                .flatMap(Trees::parts)
+                .anyMatch(part ->
+                        SketchCall.of(part, scope.binder()).isPresent()
+                                || (part.function().matches("array_agg|list")
+                                        && !part.isDistinct()));
     }
 
     private static boolean hasJoin(QueryNode branch) {
