@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /// The rows of one region as they are sent, logged and kept in memory: `docs/formats/rows.md`. The
 /// frontend writes these bytes once, and they never change.
@@ -46,6 +47,12 @@ public final class PackedBatch {
     /// Of more fields, [#readAgain] parses only those that are asked for.
     private static final int PARSED_FIELDS_MAX = 16;
 
+    /// Fewer rows are passed over quickly, and take little more than the parsed batch would.
+    private static final int MARKED_ROWS_MIN = 3 * PackedIntegers.BLOCK;
+
+    private static final int OBJECT_BYTES = 120;
+    private static final int FIELD_OBJECT_BYTES = 48;
+
     private static final int[] UNKNOWN = new int[0];
 
     private final byte[] bytes;
@@ -66,6 +73,9 @@ public final class PackedBatch {
     private final List<Field> fields;
 
     private final int[] unparsedEnds;
+
+    /// Where the blocks of the times and of the fields of numbers begin; empty unless [#marked].
+    private final int[] marks;
 
     /// One tag column: the series `i` has the value `values[codes[i] - 1]`, or null if the code is
     /// 0. Values are bytes whose unsigned order is that of the type, see [TagBytes].
@@ -111,7 +121,7 @@ public final class PackedBatch {
     /// @throws TerraneException.Corrupt if the bytes are no batch. Codes are checked when a column
     ///   is decoded; whether values fit their types is not checked here
     public static PackedBatch read(byte[] bytes) {
-        var batch = new PackedBatch(bytes, -1, UNKNOWN);
+        var batch = new PackedBatch(bytes, -1, UNKNOWN, /* isMarked= */ false);
         for (var field : batch.fields) {
             if (field.encoding() == SHORT_DOUBLES) {
                 throw corrupt("field encoding " + SHORT_DOUBLES);
@@ -122,7 +132,7 @@ public final class PackedBatch {
 
     /// As [#read], for the bytes of a batch [#withoutTags].
     static PackedBatch readWithoutTags(byte[] bytes) {
-        var batch = new PackedBatch(bytes, -1, UNKNOWN);
+        var batch = new PackedBatch(bytes, -1, UNKNOWN, /* isMarked= */ false);
         if (batch.tagsEnd != batch.tagsAt + 1) {
             throw corrupt("tags beside the numbers of series");
         }
@@ -152,12 +162,44 @@ public final class PackedBatch {
     ///
     /// @param fieldEnds the batch's [#fieldEnds]
     public static PackedBatch readAgain(byte[] bytes, int tagsTo, int[] fieldEnds) {
-        return new PackedBatch(bytes, tagsTo, fieldEnds);
+        return new PackedBatch(bytes, tagsTo, fieldEnds, /* isMarked= */ false);
+    }
+
+    /// The same batch for a reader that keeps it. A read of some rows then takes as long as these
+    /// are many, however many others lie before them.
+    ///
+    /// @return empty if that is not worth [#parsedBytes]
+    public Optional<PackedBatch> marked() {
+        return rowCount < MARKED_ROWS_MIN || unparsedEnds.length + fields.size() > PARSED_FIELDS_MAX
+                ? Optional.empty()
+                : Optional.of(new PackedBatch(bytes, tagsEnd, fieldEnds(), /* isMarked= */ true));
+    }
+
+    private int[] findMarks() {
+        var found = IntStream.builder();
+        PackedIntegers.mark(bytes, timeAt, end, rowCount, found);
+        for (var field : fields) {
+            if (field.encoding() == SHORT_DOUBLES) {
+                ShortDoubles.mark(bytes, headsAt(field), field.storedCount(), found);
+            } else if (field.encoding() == INTEGERS || field.encoding() == DECIMALS) {
+                PackedIntegers.mark(bytes, field.at(), end, field.storedCount(), found);
+            }
+        }
+        return found.build().toArray();
+    }
+
+    /// About what this object takes beside [#bytes].
+    public long parsedBytes() {
+        long all = OBJECT_BYTES + 4L * marks.length;
+        for (var field : fields) {
+            all += FIELD_OBJECT_BYTES + (field.validity().isPresent() ? rowCount / Byte.SIZE : 0);
+        }
+        return all;
     }
 
     /// @param knownTagsEnd where the tags end in bytes that were read before; -1 to read and check
     ///   everything
-    private PackedBatch(byte[] bytes, int knownTagsEnd, int[] knownFieldEnds) {
+    private PackedBatch(byte[] bytes, int knownTagsEnd, int[] knownFieldEnds, boolean isMarked) {
         this.bytes = bytes;
         this.end = bytes.length - PackedIntegers.SPARE_BYTES;
         if (end < 0) {
@@ -211,6 +253,7 @@ public final class PackedBatch {
                 throw corrupt("a column is there twice");
             }
         }
+        marks = isMarked ? findMarks() : UNKNOWN;
     }
 
     private void skipPacked(ByteReader in, int count) {
@@ -510,7 +553,7 @@ public final class PackedBatch {
     /// @param rows ascending
     public long[] times(int[] rows) {
         long[] times = new long[rows.length];
-        PackedIntegers.read(bytes, timeAt, end, rowCount, rows, times);
+        PackedIntegers.read(bytes, timeAt, end, rowCount, marks, rows, times);
         return times;
     }
 
@@ -541,13 +584,13 @@ public final class PackedBatch {
 
     private long[] integers(Field field, int at, int[] rows) {
         long[] values = new long[rows.length];
-        PackedIntegers.read(bytes, at, end, field.storedCount(), rows, values);
+        PackedIntegers.read(bytes, at, end, field.storedCount(), marks, rows, values);
         return values;
     }
 
     private double[] doubles(Field field, int[] rows) {
         if (field.encoding() == SHORT_DOUBLES) {
-            return ShortDoubles.read(bytes, headsAt(field), field.storedCount(), rows);
+            return ShortDoubles.read(bytes, headsAt(field), field.storedCount(), marks, rows);
         }
         double[] values = new double[rows.length];
         if (field.encoding() == DECIMALS) {
@@ -630,11 +673,6 @@ public final class PackedBatch {
     /// How many values and nulls a read of the field gives.
     public int placeCount(Field field) {
         return field.validity().isPresent() ? rowCount : field.storedCount();
-    }
-
-    /// How many fields this object holds beside their bytes.
-    public int parsedFieldCount() {
-        return fields.size();
     }
 
     /// A loop: each column of each batch asks.

@@ -3,6 +3,8 @@ package terrane.core.rows;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import java.util.Arrays;
+import java.util.function.IntConsumer;
 
 /// Stores each double in as few bytes as it needs: `docs/formats/rows.md`. The samples of a scrape
 /// have nothing in common, so no exponent and no width suits them all. But most are small integers
@@ -22,6 +24,8 @@ final class ShortDoubles {
 
     /// Exporters count nanoseconds at most, and each try costs a division.
     private static final int TRIED_EXPONENT_MAX = 9;
+
+    private static final int BLOCK = PackedIntegers.BLOCK;
 
     private static final long EACH_BYTE = 0x0101010101010101L;
 
@@ -88,14 +92,29 @@ final class ShortDoubles {
         }
     }
 
+    /// Adds the position of the first head, and then that of the digits of each [#BLOCK].
+    static void mark(byte[] in, int at, int count, IntConsumer marks) {
+        marks.accept(at);
+        for (int start = 0, digitsAt = at + count; start < count; start += BLOCK) {
+            marks.accept(digitsAt);
+            digitsAt += digitBytes(in, at + start, at + Math.min(count, start + BLOCK));
+        }
+    }
+
     /// Reads some of `count` values.
     ///
+    /// @param marks ascending positions, among them all or none of those of [#mark]
     /// @param places ascending
-    static double[] read(byte[] in, int at, int count, int[] places) {
+    static double[] read(byte[] in, int at, int count, int[] marks, int[] places) {
         double[] values = new double[places.length];
+        int firstMark = Arrays.binarySearch(marks, at);
         int digitsAt = at + count;
         int passed = 0;
         for (int i = 0; i < places.length; i++) {
+            if (firstMark >= 0 && (places[i] & -BLOCK) > passed) {
+                passed = places[i] & -BLOCK;
+                digitsAt = marks[firstMark + 1 + passed / BLOCK];
+            }
             digitsAt += digitBytes(in, at + passed, at + places[i]);
             passed = places[i];
             values[i] = value(in, in[at + passed], digitsAt);

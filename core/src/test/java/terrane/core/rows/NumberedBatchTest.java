@@ -173,10 +173,15 @@ class NumberedBatchTest {
         double[] all = new double[values.length];
         rows.readDoubles(field, all, 0);
         assertThat(bits(all)).isEqualTo(bits(values));
-        int[] some = {0, 1, 17, 128, 1_999};
-        var few = (ColumnValues.Doubles) rows.values(field, some).orElseThrow();
-        assertThat(bits(few.values()))
-                .isEqualTo(bits(Arrays.stream(some).mapToDouble(row -> values[row]).toArray()));
+        for (int apart = 1; apart < 1_000; apart *= 2) {
+            int[] some = random.ints(2_000 / apart, 0, 2_000).sorted().distinct().toArray();
+            for (var batch : List.of(rows, rows.marked().orElseThrow())) {
+                var few = (ColumnValues.Doubles) batch.values(field, some).orElseThrow();
+                assertThat(bits(few.values()))
+                        .isEqualTo(bits(Arrays.stream(some).mapToDouble(i -> values[i]).toArray()));
+                assertThat(batch.times(some)).isEqualTo(rows.times(some));
+            }
+        }
     }
 
     private static long[] bits(double[] values) {

@@ -34,10 +34,15 @@ class PackedIntegersTest {
                             .filter(_ -> random.nextInt(apart) == 0)
                             .toArray();
             byte[] bytes = write(values);
-            long[] some = new long[places.length];
             int end = bytes.length - PackedIntegers.SPARE_BYTES;
-            PackedIntegers.read(bytes, 0, end, values.length, places, some);
-            assertThat(some).isEqualTo(Arrays.stream(places).mapToLong(i -> values[i]).toArray());
+            var marked = IntStream.builder();
+            PackedIntegers.mark(bytes, 0, end, values.length, marked);
+            for (int[] marks : new int[][] {{}, marked.build().toArray()}) {
+                long[] some = new long[places.length];
+                PackedIntegers.read(bytes, 0, end, values.length, marks, places, some);
+                assertThat(some)
+                        .isEqualTo(Arrays.stream(places).mapToLong(i -> values[i]).toArray());
+            }
         }
     }
 

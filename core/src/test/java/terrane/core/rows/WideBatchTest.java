@@ -54,7 +54,7 @@ class WideBatchTest {
             var whole = PackedBatch.read(RowBatchCodec.encode(batch(), SCHEMA));
             var again = PackedBatch.readAgain(whole.bytes(), whole.tagsTo(), whole.fieldEnds());
 
-            assertThat(again.parsedFieldCount()).isZero();
+            assertThat(again.parsedBytes()).isLessThan(whole.parsedBytes() / 4);
             assertThat(again.valueCount()).isEqualTo(whole.valueCount());
             for (int id = 0; id <= IDS; id++) {
                 assertThat(again.field(id).map(PackedBatch.Field::withoutNulls))

@@ -81,6 +81,7 @@ public final class Memtable {
     ///
     /// @param bytes of a [PackedBatch], which is parsed again when it is read: that takes a
     ///   microsecond, and as an object a small batch would take several times its bytes
+    /// @param marked a large batch, which stays parsed
     /// @param tagsTo where its tags end
     /// @param isDelete whether the rows delete what has their tags and time
     /// @param series the memtable's numbers of the batch's series
@@ -89,6 +90,7 @@ public final class Memtable {
     record Batch(
             WalOffset offset,
             byte[] bytes,
+            @Nullable PackedBatch marked,
             int rowCount,
             int tagsTo,
             int[] fieldEnds,
@@ -109,6 +111,7 @@ public final class Memtable {
             return new Batch(
                     offset,
                     rows.bytes(),
+                    rows.marked().orElse(null),
                     rows.rowCount(),
                     rows.tagsTo(),
                     rows.fieldEnds(),
@@ -122,11 +125,12 @@ public final class Memtable {
         }
 
         PackedBatch packed() {
-            return PackedBatch.readAgain(bytes, tagsTo, fieldEnds);
+            return marked == null ? PackedBatch.readAgain(bytes, tagsTo, fieldEnds) : marked;
         }
 
         private long sizeBytes() {
-            return BATCH_BYTES + bytes.length + 4L * fieldEnds.length + series.sizeBytes();
+            long parsed = 4L * fieldEnds.length + (marked == null ? 0 : marked.parsedBytes());
+            return BATCH_BYTES + bytes.length + parsed + series.sizeBytes();
         }
     }
 

@@ -7,8 +7,7 @@ import java.util.function.Consumer;
 /// The records of a flush, which goes through them once for each column. To parse a record takes a
 /// step for each of its columns too, so as many as fit stay parsed.
 final class ParsedRecords {
-    private static final int RECORD_BYTES = 160;
-    private static final int FIELD_BYTES = 48;
+    private static final int RECORD_BYTES = 40;
 
     private final MemtableSnapshot snapshot;
     private final List<BatchColumns> first = new ArrayList<>();
@@ -18,11 +17,7 @@ final class ParsedRecords {
         long bytes = 0;
         while (first.size() < snapshot.batchCount() && bytes < bytesMax) {
             first.add(snapshot.columnsAt(first.size()));
-            var rows = first.getLast().packed();
-            // A field may have a bit for each row.
-            bytes +=
-                    RECORD_BYTES
-                            + (long) rows.parsedFieldCount() * (FIELD_BYTES + rows.rowCount() / 8);
+            bytes += RECORD_BYTES + first.getLast().packed().parsedBytes();
         }
     }
 

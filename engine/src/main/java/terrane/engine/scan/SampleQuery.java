@@ -34,7 +34,7 @@ import java.util.function.Supplier;
 /// threads read in turns.
 final class SampleQuery implements AutoCloseable {
     /// Each needs memory for all groups.
-    private static final int THREADS_MAX = 4;
+    private static final int THREADS = Math.min(4, Runtime.getRuntime().availableProcessors());
 
     private final ScanRequest request;
     private final RegionEngine.RegionSources region;
@@ -45,8 +45,6 @@ final class SampleQuery implements AutoCloseable {
     private final List<SourceFile> sources = new ArrayList<>();
 
     private final SeriesRequest series;
-
-    private final int threads = Math.min(THREADS_MAX, Runtime.getRuntime().availableProcessors());
 
     /// The series whose rows are merged; null until [#begin] has dealt with the others.
     private SeriesBounds.@Nullable Search merged;
@@ -113,8 +111,8 @@ final class SampleQuery implements AutoCloseable {
         boolean isAlone = search.sieve().isPresent() && first.choice().distinct().isPresent();
         var shares =
                 SeriesShare.divide(
-                        series, judged(plan.slices()), isAlone ? 1 : threads, first, selector);
-        if (shares.size() <= threads
+                        series, judged(plan.slices()), isAlone ? 1 : THREADS, first, selector);
+        if (shares.size() <= THREADS
                 || !SeriesShare.canNarrow(region.schema().tags(), search.onTags())) {
             shared = plan;
         }
@@ -229,7 +227,7 @@ final class SampleQuery implements AutoCloseable {
                     }
                     return true;
                 };
-        return Collections.nCopies(Math.min(threads, shares.size()), work);
+        return Collections.nCopies(Math.min(THREADS, shares.size()), work);
     }
 
     private void read(Turn turn) throws IOException {
@@ -251,7 +249,7 @@ final class SampleQuery implements AutoCloseable {
                 selector(
                         new SeriesBounds.Search(
                                 share.narrow(search.onTags()), search.choice(), search.sieve()));
-        var slices = slices(selector, neededBytes / threads / tagBytesOfFile(selector));
+        var slices = slices(selector, neededBytes / THREADS / tagBytesOfFile(selector));
         selector.keep(slices);
         return new Plan(selector, slices);
     }
