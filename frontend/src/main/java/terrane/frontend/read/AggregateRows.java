@@ -19,6 +19,7 @@ import terrane.core.scan.AggregateGroups;
 import terrane.core.scan.AggregateRequest.Function;
 import terrane.core.scan.GroupKey;
 import terrane.core.table.ColumnType;
+import terrane.frontend.read.fanout.GroupPlaces;
 import terrane.query.plan.AggregateQuery;
 import terrane.query.plan.AggregateQuery.Output;
 import terrane.query.result.ArrowCells;
@@ -27,11 +28,10 @@ import terrane.query.result.ResultVectors;
 import terrane.query.result.RowSink;
 
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /// The rows of an [AggregateQuery], from the groups that the regions have found. They stay in
@@ -55,13 +55,8 @@ final class AggregateRows {
     private final long[][] values;
     private int groupCount;
 
-    /// The places of the groups, if several regions may have the same.
-    private final Map<Group, Integer> places = new HashMap<>();
-
     /// The groups in the order of the result.
     private final int[] order;
-
-    private record Group(long bucket, int key) {}
 
     /// @param regions what each has found. A region finds each group once
     AggregateRows(AggregateQuery query, List<List<AggregateGroups>> regions) {
@@ -73,9 +68,11 @@ final class AggregateRows {
         int aggregates = query.request().aggregates().size();
         counts = new long[aggregates][0];
         values = new long[aggregates][0];
-        boolean isWhole = regions.size() == 1 || hasWholeGroups(query);
-        for (var region : regions) {
-            region.forEach(isWhole ? this::append : this::merge);
+        reserve(regions.stream().mapToInt(AggregateRows::size).max().orElse(0));
+        if (regions.size() == 1 || hasWholeGroups(query)) {
+            regions.forEach(region -> region.forEach(this::append));
+        } else {
+            merge(regions);
         }
         if (groupCount == 0 && !query.isGrouped()) {
             reserve(1);
@@ -91,6 +88,10 @@ final class AggregateRows {
         return query.table().partitions().regionCount() > 1
                 && query.table()
                         .keepsTogether(column -> query.request().tagIds().contains(column.id()));
+    }
+
+    private static int size(List<AggregateGroups> region) {
+        return region.stream().mapToInt(AggregateGroups::size).sum();
     }
 
     private void reserve(int more) {
@@ -114,15 +115,20 @@ final class AggregateRows {
         return key;
     }
 
+    private int[] keys(AggregateGroups part) {
+        int[] found = new int[part.size()];
+        for (int i = 0; i < found.length; i++) {
+            boolean isAsBefore = i > 0 && Arrays.equals(part.tags()[i], part.tags()[i - 1]);
+            found[i] = isAsBefore ? found[i - 1] : key(part.tags()[i]);
+        }
+        return found;
+    }
+
     /// Adds groups that are not there yet.
     private void append(AggregateGroups part) {
         reserve(part.size());
         System.arraycopy(part.buckets(), 0, buckets, groupCount, part.size());
-        for (int i = 0; i < part.size(); i++) {
-            boolean isAsBefore = i > 0 && Arrays.equals(part.tags()[i], part.tags()[i - 1]);
-            keyOfGroup[groupCount + i] =
-                    isAsBefore ? keyOfGroup[groupCount + i - 1] : key(part.tags()[i]);
-        }
+        System.arraycopy(keys(part), 0, keyOfGroup, groupCount, part.size());
         for (int i = 0; i < counts.length; i++) {
             System.arraycopy(part.counts()[i], 0, counts[i], groupCount, part.size());
             System.arraycopy(part.values()[i], 0, values[i], groupCount, part.size());
@@ -130,14 +136,29 @@ final class AggregateRows {
         groupCount += part.size();
     }
 
-    private void merge(AggregateGroups part) {
+    private void merge(List<List<AggregateGroups>> regions) {
+        var places = new GroupPlaces();
+        var keysOfParts = new ArrayDeque<int[]>();
+        for (int region = 0; region < regions.size(); region++) {
+            for (var part : regions.get(region)) {
+                keysOfParts.add(keys(part));
+                for (int key : keysOfParts.getLast()) {
+                    places.note(key, region);
+                }
+            }
+        }
+        for (var region : regions) {
+            region.forEach(part -> merge(part, keysOfParts.remove(), places));
+        }
+    }
+
+    private void merge(AggregateGroups part, int[] ownKeys, GroupPlaces places) {
         reserve(part.size());
         for (int i = 0; i < part.size(); i++) {
-            var group = new Group(part.buckets()[i], key(part.tags()[i]));
-            var known = places.putIfAbsent(group, groupCount);
-            int place = known == null ? groupCount++ : known;
-            buckets[place] = group.bucket;
-            keyOfGroup[place] = group.key;
+            int place = places.place(ownKeys[i], part.buckets()[i]);
+            groupCount = places.count();
+            buckets[place] = part.buckets()[i];
+            keyOfGroup[place] = ownKeys[i];
             for (int a = 0; a < counts.length; a++) {
                 if (function(a) == Function.FIRST || function(a) == Function.LAST) {
                     addPoint(a, place, part, i);
