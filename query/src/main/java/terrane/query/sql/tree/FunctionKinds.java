@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Which functions of DuckDB compute one value from many rows, and which depend on nothing but
@@ -20,18 +21,24 @@ import java.util.stream.Stream;
 /// @param parameters by the name of a function, the names of those of each of its forms
 public record FunctionKinds(
         Set<String> aggregates, Set<String> pure, Map<String, List<List<String>>> parameters) {
-    /// Macros of DuckDB that it expands to pure functions. Others may hide an aggregate. Ours,
-    /// which are not internal, are pure.
-    private static final Set<String> PURE_MACROS =
-            Set.of("nullif", "if", "split_part", "date_add", "fdiv", "fmod", "days_in_month");
+    private static final Pattern CALL = Pattern.compile("(\\w+)\"?\\(");
 
+    /// DuckDB writes these as it does a call.
+    private static final Set<String> OPERATORS = Set.of("cast", "try_cast", "coalesce");
+
+    /// A macro with one of these reads tables, the clock or the session.
+    private static final Pattern STATE = Pattern.compile("select|current_|localtime");
+
+    /// Our macros, which are not internal, are pure. Those of DuckDB may hide an aggregate.
     private static final String QUERY =
             """
             SELECT function_name, bool_or(function_type = 'aggregate'),
               bool_and(function_type = 'scalar' AND stability = 'CONSISTENT'
                 OR function_type = 'macro' AND NOT internal),
                 string_agg(DISTINCT lower(array_to_string(parameters, ',')), ';')
-                    FILTER (varargs IS NULL)
+                    FILTER (varargs IS NULL),
+              CASE WHEN bool_and(function_type = 'macro')
+                THEN lower(string_agg(macro_definition, ';')) END
             FROM duckdb_functions() WHERE function_type NOT LIKE 'table%' GROUP BY 1
             """;
 
@@ -39,7 +46,8 @@ public record FunctionKinds(
     public static FunctionKinds read(DuckSession session) throws SQLException {
         var aggregates = new HashSet<String>();
         var parameters = new HashMap<String, List<List<String>>>();
-        var pure = new HashSet<>(PURE_MACROS);
+        var pure = new HashSet<String>();
+        var macros = new HashMap<String, String>();
         try (var statement = session.statement();
                 var rows = statement.executeQuery(QUERY)) {
             while (rows.next()) {
@@ -50,10 +58,34 @@ public record FunctionKinds(
                     aggregates.add(name);
                 } else if (rows.getBoolean(3)) {
                     pure.add(name);
+                } else if (rows.getString(5) != null) {
+                    macros.put(name, rows.getString(5));
                 }
             }
         }
         pure.remove("age"); // with one argument it counts from today
+        addMacros(macros, pure);
         return new FunctionKinds(Set.copyOf(aggregates), Set.copyOf(pure), Map.copyOf(parameters));
+    }
+
+    /// Adds those that call only pure functions, and then those that call these.
+    private static void addMacros(Map<String, String> definitions, Set<String> pure) {
+        int count;
+        do {
+            count = pure.size();
+            definitions.forEach((name, definition) -> {
+                if (isPure(definition, pure)) {
+                    pure.add(name);
+                }
+            });
+        } while (count < pure.size());
+    }
+
+    private static boolean isPure(String definition, Set<String> pure) {
+        return !STATE.matcher(definition).find()
+                && CALL.matcher(definition)
+                        .results()
+                        .map(call -> call.group(1))
+                        .allMatch(name -> pure.contains(name) || OPERATORS.contains(name));
     }
 }

@@ -106,6 +106,9 @@ class DistributedSelectTest {
             select dc from cpu group by dc
             select 1, count(*) from cpu where n > 99 group by all
             select round(geomean(n + 1), 6), wavg(load, n), round(skewness(n), 6) from cpu
+            select dc, round(product(1 + n / 100), 6), first(dc), last(dc) from cpu group by 1
+            select first(host), last(host), product(1) from cpu where host like 'c%'
+            select list_max([n, 20]) as m, array_pop_back([min(n), 1]), count(*) from cpu group by m
             select host, sum(m) from (select dc as host, n + 1 as m from cpu where up) group by 1
             select c, count(*) from (select dc, count(*) as c from cpu group by dc) group by c
             with a as (from cpu where n > 3), b as (select dc, avg(n) from a group by dc) from b
