@@ -71,14 +71,6 @@ public final class ValueBuckets {
         }
     }
 
-    /// Reads where [#add] will look for a value, so that the processor fetches many such places at
-    /// once.
-    public long touch(double value) {
-        return windows.length > 0
-                ? windows[0] + outside[0]
-                : buckets[WORDS * place(key(value) >> shift) + COUNT];
-    }
-
     private int place(long bucket) {
         return (int)
                 (((bucket ^ (bucket >>> 32)) * MULTIPLIER)

@@ -7,6 +7,7 @@ import terrane.core.rank.RankRequest;
 import terrane.core.rank.ValueBuckets;
 import terrane.core.rows.ColumnValues;
 import terrane.core.scan.PieceRequest;
+import terrane.engine.group.PendingValues;
 
 import java.io.IOException;
 import java.util.Arrays;
@@ -37,6 +38,9 @@ final class RankStates implements GroupPartial {
     /// Of all groups and partial aggregates of a thread. Their text fits into a message.
     private static final int BUCKETS_MAX = (int) Math.min(1 << 18, PieceWorker.BYTES_MAX / 128);
 
+    /// Of all partial aggregates of a thread: a sixth of what it may hold.
+    private static final long PENDING_MAX = PieceWorker.BYTES_MAX / 6 / PendingValues.VALUE_BYTES;
+
     /// What a group takes beside its buckets.
     private static final int GROUP_BUCKETS = 2;
 
@@ -50,13 +54,11 @@ final class RankStates implements GroupPartial {
     private final List<CompiledExpr> keys;
     private final Optional<PieceRequest.TimeSpans> spans;
     private final int allMax;
+    private final PendingValues pending;
 
     private @Nullable ValueBuckets[] states = new ValueBuckets[0];
     private int eachMax;
     private int bucketCount;
-
-    @SuppressWarnings("unused") // keeps the compiler from leaving out the reads
-    private long touched;
 
     private RowBlock block = new RowBlock();
     private RowVector values = new RowVector(true);
@@ -71,12 +73,12 @@ final class RankStates implements GroupPartial {
         ExprCompiler.check(operand.isReal(), partial.operands().getFirst());
         this.keys = shape.keys().stream().map(compiler::hashed).toList();
         this.spans = shape.spans();
-        this.allMax =
-                BUCKETS_MAX
-                        / (int)
-                                shape.partials().stream()
-                                        .filter(each -> each.reduction() == partial.reduction())
-                                        .count();
+        long sharers =
+                shape.partials().stream()
+                        .filter(each -> each.reduction() == partial.reduction())
+                        .count();
+        this.allMax = (int) (BUCKETS_MAX / sharers);
+        this.pending = new PendingValues((int) (PENDING_MAX / sharers));
         this.eachMax = request.windows().isEmpty() ? FIRST_VALUES_MAX : allMax / 4;
     }
 
@@ -124,23 +126,44 @@ final class RankStates implements GroupPartial {
     public void addRows(int[] rows, int[] groups, int count) throws IOException {
         double[] all = values.doubles();
         boolean areAll = values.validity() == null;
-        for (int i = 0;
-                bucketCount > CACHED_BUCKETS && request.windows().isEmpty() && i < count;
-                i++) {
-            var state = states[groups[i]];
-            touched += state == null ? 0 : state.touch(all[rows[i]]);
-        }
+        boolean isCached = bucketCount <= CACHED_BUCKETS;
         for (int i = 0; i < count; i++) {
             if (areAll || !values.isNull(rows[i])) {
                 var state = states[groups[i]];
                 state = state == null ? state(groups[i], rows[i]) : state;
-                int before = state.size();
-                state.add(all[rows[i]]);
-                if (state.size() != before || before == 0) {
-                    keepLimits(state, before);
+                if (isCached) {
+                    add(state, all[rows[i]]);
+                } else {
+                    addLater(groups[i], all[rows[i]]);
                 }
             }
         }
+    }
+
+    private void add(ValueBuckets state, double value) {
+        int before = state.size();
+        state.add(value);
+        if (state.size() != before || before == 0) {
+            keepLimits(state, before);
+        }
+    }
+
+    private void addLater(int group, double value) {
+        pending.add(group, value);
+        if (pending.isFull()) {
+            addPending();
+        }
+    }
+
+    private void addPending() {
+        pending.passTo(
+                states.length,
+                (group, all, from, to) -> {
+                    var state = Objects.requireNonNull(states[group]);
+                    for (int i = from; i < to; i++) {
+                        add(state, all[i]);
+                    }
+                });
     }
 
     private ValueBuckets state(int group, int row) throws IOException {
@@ -194,7 +217,11 @@ final class RankStates implements GroupPartial {
     /// buckets for each group would never hold the values of their margins.
     @Override
     public boolean isDueToSend(long rounds) {
-        if (spans.isEmpty() || bucketCount <= allMax - allMax / 4) {
+        if (spans.isEmpty()) {
+            return false;
+        }
+        addPending();
+        if (bucketCount <= allMax - allMax / 4) {
             return false;
         }
         return request.windows().isEmpty()
@@ -216,6 +243,7 @@ final class RankStates implements GroupPartial {
 
     @Override
     public List<ColumnValues> columns() {
+        addPending();
         return List.of(
                 GroupPartial.texts(
                         states.length,
