@@ -17,8 +17,22 @@ final class GroupParts {
 
     private static final int SMALL_VALUES = 1 << 12;
 
+    /// With one in so many of the parts that fit, it shows whether all will.
+    private static final int TRIAL_SHARE = 4;
+
+    /// Drawn at random from just as many parts as fit, so many rows for each find that share.
+    private static final double TRIAL_ROWS = -TRIAL_SHARE * Math.log1p(-1.0 / TRIAL_SHARE);
+
+    /// Fewer parts take no time worth saving.
+    private static final int TRIAL_PARTS_MIN = 1 << 13;
+
     private final List<CompiledExpr> fields;
     private final long partsMax;
+
+    /// The number of the part that ends the trial; -1 if there is none.
+    private final long trialPart;
+
+    private long searchCount;
     private final RowVector[] values;
     private final long[] key;
     private final KeyTable parts;
@@ -30,10 +44,15 @@ final class GroupParts {
     /// Of the block, if [#ofSmallValues] has them.
     private long @Nullable [] small;
 
-    GroupParts(List<CompiledExpr> fields, long partsMax) {
+    /// @param givesUpEarly if the first rows suggest that the parts will be too many
+    GroupParts(List<CompiledExpr> fields, long partsMax, boolean givesUpEarly) {
         ExprCompiler.check(fields.size() <= Long.SIZE, fields.size() + " keys");
         this.fields = fields;
         this.partsMax = partsMax;
+        this.trialPart =
+                givesUpEarly && partsMax / TRIAL_SHARE >= TRIAL_PARTS_MIN
+                        ? partsMax / TRIAL_SHARE
+                        : -1;
         this.values = new RowVector[fields.size()];
         this.key = new long[VALUES + values.length];
         this.parts = new KeyTable(key.length);
@@ -107,7 +126,8 @@ final class GroupParts {
             key[VALUES + i] = isNull ? 0 : values[i].bits(row);
         }
         int part = parts.number(key);
-        if (part >= partsMax) {
+        searchCount++;
+        if (part >= partsMax || (part == trialPart && searchCount < TRIAL_ROWS * (double) part)) {
             throw PieceWorker.tooLarge("groups");
         }
         return part;

@@ -74,6 +74,9 @@ final class TopOutput implements PieceOutput {
     /// By group.
     private final List<Heap> heaps = new ArrayList<>();
 
+    /// By group, at least its [#threshold]. Most rows need no more than this.
+    private long[] thresholds = new long[0];
+
     /// That of the rows at hand.
     private Heap best = new Heap();
 
@@ -138,11 +141,23 @@ final class TopOutput implements PieceOutput {
         /// Present while its columns are not in the collector.
         DeferredRows.@Nullable RowAddress address;
 
+        /// Whether it is a row of the block at hand.
+        boolean isEntered;
+
         Candidate(int keyCount) {
             ranks = new int[keyCount];
             numbers = new long[keyCount];
             texts = new byte[keyCount][];
             Arrays.fill(texts, NO_TEXT);
+        }
+
+        void copy(Candidate other) {
+            for (int i = 0; i < ranks.length; i++) {
+                ranks[i] = other.ranks[i];
+                numbers[i] = other.numbers[i];
+                texts[i] = other.texts[i];
+            }
+            row = other.row;
         }
     }
 
@@ -161,7 +176,12 @@ final class TopOutput implements PieceOutput {
                         grouped.keys().filter(compiler::readsOnlyTags).toList(),
                         compiler,
                         groupsMax);
-        this.parts = new GroupParts(compiler.rowKeys(grouped.keys(), grouped.spans()), groupsMax);
+        this.parts =
+                new GroupParts(
+                        compiler.rowKeys(grouped.keys(), grouped.spans()),
+                        groupsMax,
+                        /* givesUpEarly= */ grouped.spans().isEmpty()
+                                && grouped.computed().isEmpty());
         this.hasParts = grouped.spans().isPresent() || parts.hasFields();
         this.hasRuns =
                 !grouped.computed().isEmpty()
@@ -230,6 +250,10 @@ final class TopOutput implements PieceOutput {
     private void moveTo(int group) {
         if (group == heaps.size()) {
             heaps.add(new Heap());
+            if (group == thresholds.length) {
+                thresholds = Arrays.copyOf(thresholds, 2 * group + 1);
+            }
+            thresholds[group] = Long.MAX_VALUE;
         }
         best = heaps.get(group);
     }
@@ -341,12 +365,20 @@ final class TopOutput implements PieceOutput {
         for (int i = 0; i < to - from; i++) {
             int row = isBackward ? to - 1 - i : from + i;
             if (passed == null || passed[row] == 1) {
-                moveTo(parts.of(row));
-                if (skip(leading, row, 1, row + 1) == row) {
+                int group = parts.of(row);
+                if (group == heaps.size() || !isWorse(leading, row, thresholds[group])) {
+                    moveTo(group);
                     var _ = offer(block, values, row);
+                    thresholds[group] = leading == null ? Long.MAX_VALUE : threshold();
                 }
             }
         }
+    }
+
+    private boolean isWorse(@Nullable RowVector leading, int row, long threshold) {
+        return leading != null
+                && !leading.isNull(row)
+                && keys.getFirst().directed(leading.sortKey(row)) > threshold;
     }
 
     /// The first key, if it is a number.
@@ -455,13 +487,31 @@ final class TopOutput implements PieceOutput {
             return false;
         }
         next.row = row;
+        if (ties == PieceRequest.Ties.ANY && isFull()) {
+            replaceLast();
+            return true;
+        }
         enter(next);
         dropBeaten();
         next = new Candidate(values.length);
         return true;
     }
 
+    /// Makes no object: those of many groups would each outlive a collection.
+    private void replaceLast() {
+        var last = limit == 1 ? best.element() : best.queue.remove();
+        last.copy(next);
+        if (limit > 1) {
+            best.queue.add(last);
+        }
+        if (!last.isEntered) {
+            last.isEntered = true;
+            entered.add(last);
+        }
+    }
+
     private void enter(Candidate candidate) {
+        candidate.isEntered = true;
         best.rowCount++;
         keptCount++;
         entered.add(candidate);
@@ -515,9 +565,11 @@ final class TopOutput implements PieceOutput {
         int[] places = new int[entered.size()];
         int count = 0;
         for (var candidate : entered) {
+            candidate.isEntered = false;
             if (candidate.row >= 0 && block.run() instanceof PageRun run) {
                 candidate.address = run.address(block.from() + candidate.row);
             } else if (candidate.row >= 0) {
+                candidate.address = null;
                 places[count] = block.from() + candidate.row;
                 candidate.row = rows.count() + count++;
             }
