@@ -112,6 +112,12 @@ public final class FlatChoice {
         return rowCount < seriesCount * (seriesMax > CACHED_SERIES_MAX ? LOADED_ROWS : SHORT_ROWS);
     }
 
+    /// As [#isFaster], for a scan that copies its rows. It pays for each series in each slice.
+    public boolean isFasterToCopy() throws IOException {
+        boolean areShort = request.wantsAllSeries() && rowCount < seriesCount * FOUND_ROWS;
+        return areShort ? !slice.isSearchedByWords(request, files) : isFaster();
+    }
+
     public boolean isFaster() throws IOException {
         var schema = request.schema();
         if (!hasShortSeries() || slice.isSearchedByWords(request, files)) {

@@ -80,7 +80,8 @@ final class UnorderedScan implements Closeable {
         if (slice == null) {
             return false;
         }
-        if (!new FlatChoice(request.stored(), slice, files).isFaster() || !planner.canRead(slice)) {
+        if (!new FlatChoice(request.stored(), slice, files).isFasterToCopy()
+                || !planner.canRead(slice)) {
             bySeries.append(slice);
             return true;
         }
