@@ -24,8 +24,12 @@ public record HeldValues(long rowBytes, long groupBytes) {
 
     private static final HeldValues OF_LARGE = new HeldValues(0, 20_000);
 
-    /// Before they are counted, groups are taken to have so many rows.
-    private static final int GROUP_ROWS = 16;
+    /// Before they are counted, groups with large states are taken to have so many rows.
+    private static final int LARGE_GROUP_ROWS = 16;
+
+    /// The same for lists. Among many groups, DuckDB begins a state for nearly each row that does
+    /// not follow one of its group.
+    private static final int LIST_ROWS = 2;
 
     private static final int VALUE_BYTES = 24;
     private static final int LIST_BYTES = 512;
@@ -52,9 +56,12 @@ public record HeldValues(long rowBytes, long groupBytes) {
     }
 
     private static long guessRowBytes(MatchResult call) {
-        var held = call.group(1) == null ? new HeldValues(VALUE_BYTES, LIST_BYTES) : OF_LARGE;
-        // Distinct values are mostly few.
-        return call.group(2) == null ? held.rowBytes + held.groupBytes / GROUP_ROWS : 1;
+        if (call.group(2) != null) {
+            return 1; // distinct values are mostly few
+        }
+        return call.group(1) == null
+                ? VALUE_BYTES + LIST_BYTES / LIST_ROWS
+                : OF_LARGE.groupBytes / LARGE_GROUP_ROWS;
     }
 
     HeldValues plus(HeldValues other) {
