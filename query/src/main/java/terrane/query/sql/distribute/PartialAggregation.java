@@ -2,6 +2,7 @@ package terrane.query.sql.distribute;
 
 import static terrane.query.plan.OtherQueryException.unless;
 
+import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.FunctionKinds;
 import terrane.query.sql.tree.QueryNode;
 import terrane.query.sql.tree.SelectNames;
@@ -13,6 +14,7 @@ import tools.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /// Divides a SELECT whose groups have rows on several datanodes: the datanodes compute a part of
@@ -79,16 +81,20 @@ final class PartialAggregation {
     private final ObjectNode select;
     private final List<JsonNode> groups;
     private final List<JsonNode> parts = new ArrayList<>();
+    private final Predicate<JsonNode> liesApart;
     private final QueryNode combined;
 
     /// @param groups the expressions by which the SELECT groups its rows
     /// @param resultColumns the names of the columns of its result
+    /// @param liesApart whether no two regions have the same value of an expression in one group
     PartialAggregation(
             ObjectNode select,
             SelectNames names,
             FunctionKinds functions,
             List<JsonNode> groups,
-            List<String> resultColumns) {
+            List<String> resultColumns,
+            Predicate<JsonNode> liesApart) {
+        this.liesApart = liesApart;
         this.select = select;
         this.groups = groups;
         this.combined =
@@ -120,7 +126,13 @@ final class PartialAggregation {
         boolean isRepeated = REPEATED.contains(name) && arguments == 1;
         boolean isCounted = COUNTED.contains(name);
         boolean isState = STATES.contains(name);
-        boolean isSimple = !node.has("distinct") && !node.path("order_bys").has("orders");
+        boolean isSimple =
+                !node.path("order_bys").has("orders")
+                        && (!node.has("distinct")
+                                || (isCounted
+                                        && arguments == 1
+                                        && liesApart.test(
+                                                Expr.of(node).arguments().getFirst().node())));
         unless(
                 isSimple && (isRepeated || isCounted || isState),
                 name + " needs the rows of all datanodes");

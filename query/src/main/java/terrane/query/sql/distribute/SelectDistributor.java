@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// Divides a SELECT over one table between the datanodes that lead its regions and the frontend.
 ///
@@ -76,7 +77,16 @@ final class SelectDistributor {
             return whole(printer);
         }
         unless(isAggregated, "a window or DISTINCT ON needs rows of several datanodes");
-        var aggregation = new PartialAggregation(select, names, functions, groups, resultColumns);
+        var aggregation =
+                new PartialAggregation(
+                        select,
+                        names,
+                        functions,
+                        groups,
+                        resultColumns,
+                        value ->
+                                isWithinRegion(
+                                        Stream.concat(groups.stream(), Stream.of(value)).toList()));
         var onDatanodes = aggregation.onDatanodes();
         var onFrontend = aggregation.onFrontend();
         return new DistributedSelect(

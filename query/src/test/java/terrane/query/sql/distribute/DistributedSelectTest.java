@@ -107,6 +107,8 @@ class DistributedSelectTest {
             select 1, count(*) from cpu where n > 99 group by all
             select round(geomean(n + 1), 6), wavg(load, n), round(skewness(n), 6) from cpu
             select dc, round(product(1 + n / 100), 6), first(dc), last(dc) from cpu group by 1
+            select dc, count(distinct host), count(distinct host) filter (up) from cpu group by dc
+            select count(distinct host), avg(n) from cpu where n > 99
             select first(host), last(host), product(1) from cpu where host like 'c%'
             select list_max([n, 20]) as m, array_pop_back([min(n), 1]), count(*) from cpu group by m
             select host, sum(m) from (select dc as host, n + 1 as m from cpu where up) group by 1
@@ -287,7 +289,7 @@ class DistributedSelectTest {
                 "select count(*) from (select distinct n from cpu)",
                 "select max(c) from (select count(*) as c from cpu group by n)",
                 "select count(distinct n) from cpu",
-                "select dc, count(distinct host) from cpu group by dc",
+                "select dc, count(distinct upper(host)) from cpu group by dc",
                 "select string_agg(dc, '' order by ts) from cpu",
                 "select sum(n) from (select n, random() as t from cpu) group by t",
                 "select (select max(n) from cpu where n < i) as m from range(3) r(i)",
