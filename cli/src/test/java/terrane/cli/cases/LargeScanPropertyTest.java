@@ -140,6 +140,17 @@ FROM range($rows) r(i)
                     "SELECT n, min(d), max(d), count(s) FROM t WHERE $T AND $C GROUP BY n ORDER BY"
                             + " n");
 
+    /// Their groups are many, and lie all over the rows.
+    private static final List<String> QUERIES_BY_FIELDS =
+            List.of(
+                    "SELECT n, $P FROM t GROUP BY n ORDER BY n",
+                    "SELECT f, date_bin('5 minutes', ts), $P FROM t GROUP BY 1, 2 ORDER BY 1, 2",
+                    "SELECT DISTINCT ON (n) * FROM t WHERE $C ORDER BY n, $F $D, ts $D",
+                    "SELECT n, b, ts, s FROM t WHERE $T QUALIFY row_number() OVER (PARTITION BY n,"
+                            + " b ORDER BY $F $D, s $D, ts) <= 3 ORDER BY ts",
+                    "SELECT count(*), sum(u) FROM (SELECT DISTINCT ON (s) u FROM t ORDER BY s, ts"
+                            + " $D)");
+
     private static final Pattern RULE = Pattern.compile("\\$([A-Z])");
 
     private final Dice dice = new Dice();
@@ -171,6 +182,7 @@ FROM range($rows) r(i)
             run(session, INSERT_EVENTS.replace("$rows", "140000, 141000"));
             run(session, "DELETE FROM t WHERE h = 'h1' AND ts > 1398000");
             compare(session, QUERIES_OF_EVENTS);
+            compare(session, QUERIES_BY_FIELDS);
         }
     }
 
