@@ -303,6 +303,7 @@ class DistributedSelectTest {
                 "select n from cpu where n > (select 3)",
                 "select n from cpu limit 10%",
                 "select -n as n from cpu order by abs(n)",
+                "select first(n) from (select * from cpu order by ts)",
                 "select nothing from cpu"
             })
     void otherQueriesNeedAllRowsAtTheFrontend(String sql) throws Exception {
