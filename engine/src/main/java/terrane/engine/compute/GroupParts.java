@@ -26,13 +26,12 @@ final class GroupParts {
     /// Fewer parts take no time worth saving.
     private static final int TRIAL_PARTS_MIN = 1 << 13;
 
+    /// Of a thread. Devices that report in turns fail the trial although they may fit, and with
+    /// more rows that mistake would cost far more than the trial saves.
+    private static final int TRIAL_EXPECTED_ROWS_MAX = 1 << 21;
+
     private final List<CompiledExpr> fields;
     private final long partsMax;
-
-    /// The number of the part that ends the trial; -1 if there is none.
-    private final long trialPart;
-
-    private long searchCount;
     private final RowVector[] values;
     private final long[] key;
     private final KeyTable parts;
@@ -44,20 +43,31 @@ final class GroupParts {
     /// Of the block, if [#ofSmallValues] has them.
     private long @Nullable [] small;
 
-    /// @param givesUpEarly if the first rows suggest that the parts will be too many
-    GroupParts(List<CompiledExpr> fields, long partsMax, boolean givesUpEarly) {
+    /// The number of the part that ends the trial; -1 if there is none.
+    private long trialPart = -1;
+
+    private long searchCount;
+
+    GroupParts(List<CompiledExpr> fields, long partsMax) {
         ExprCompiler.check(fields.size() <= Long.SIZE, fields.size() + " keys");
         this.fields = fields;
         this.partsMax = partsMax;
-        this.trialPart =
-                givesUpEarly && partsMax / TRIAL_SHARE >= TRIAL_PARTS_MIN
-                        ? partsMax / TRIAL_SHARE
-                        : -1;
         this.values = new RowVector[fields.size()];
         this.key = new long[VALUES + values.length];
         this.parts = new KeyTable(key.length);
         this.ofSmallValues =
                 new int[values.length == 1 && !fields.getFirst().isReal() ? SMALL_VALUES : 0];
+    }
+
+    /// Makes it give up early if the first rows suggest that the parts will be too many.
+    ///
+    /// @param expectedRows 0 if that is unknown
+    void beginTrial(long expectedRows) {
+        if (expectedRows > 0
+                && expectedRows <= TRIAL_EXPECTED_ROWS_MAX
+                && partsMax / TRIAL_SHARE >= TRIAL_PARTS_MIN) {
+            trialPart = partsMax / TRIAL_SHARE;
+        }
     }
 
     boolean hasFields() {

@@ -62,6 +62,9 @@ final class TopOutput implements PieceOutput {
     /// Whether a series may have rows in several groups.
     private final boolean hasParts;
 
+    /// Whether only stored values tell the groups of a series apart.
+    private final boolean hasPlainParts;
+
     /// Whether neighbouring rows mostly are of one group, as those of a period or day are.
     private final boolean hasRuns;
 
@@ -176,12 +179,8 @@ final class TopOutput implements PieceOutput {
                         grouped.keys().filter(compiler::readsOnlyTags).toList(),
                         compiler,
                         groupsMax);
-        this.parts =
-                new GroupParts(
-                        compiler.rowKeys(grouped.keys(), grouped.spans()),
-                        groupsMax,
-                        /* givesUpEarly= */ grouped.spans().isEmpty()
-                                && grouped.computed().isEmpty());
+        this.parts = new GroupParts(compiler.rowKeys(grouped.keys(), grouped.spans()), groupsMax);
+        this.hasPlainParts = grouped.spans().isEmpty() && grouped.computed().isEmpty();
         this.hasParts = grouped.spans().isPresent() || parts.hasFields();
         this.hasRuns =
                 !grouped.computed().isEmpty()
@@ -235,6 +234,13 @@ final class TopOutput implements PieceOutput {
             }
         }
         return order;
+    }
+
+    @Override
+    public void expect(long rowCount) {
+        if (hasPlainParts) {
+            parts.beginTrial(rowCount);
+        }
     }
 
     @Override
