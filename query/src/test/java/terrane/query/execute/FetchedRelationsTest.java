@@ -57,7 +57,8 @@ class FetchedRelationsTest {
 
     @Test
     void groupsThatRunOutOfMemoryAreComputedAgainInPasses() throws Exception {
-        try (var query = new Query(MANY)) {
+        int tooFewForPasses = 900_000;
+        try (var query = new Query(tooFewForPasses)) {
             var tried = new ArrayList<String>();
             String answer =
                     query.relations.run(
@@ -73,7 +74,7 @@ class FetchedRelationsTest {
                                 }
                                 return tried.getLast();
                             });
-            assertThat(tried).containsExactly("1099999.0", answer).containsOnly(answer);
+            assertThat(tried).containsExactly("899999.0", answer).containsOnly(answer);
         }
     }
 
