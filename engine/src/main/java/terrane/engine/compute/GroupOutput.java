@@ -447,6 +447,11 @@ final class GroupOutput implements PieceOutput {
     }
 
     @Override
+    public double fullness() {
+        return (double) groups.size() / (double) groupsMax;
+    }
+
+    @Override
     public int seriesGroupCount() {
         return tagGroups.count();
     }

@@ -51,6 +51,16 @@ interface PieceOutput {
         return 0;
     }
 
+    /// Which part of the room for groups is taken. It gives up beyond 1.
+    default double fullness() {
+        return 0;
+    }
+
+    /// How many rows these groups have in the result.
+    default long groupRowCount() {
+        return groupCount();
+    }
+
     /// See [PieceWorker#isDueToSend].
     default boolean isDueToSend() {
         return false;

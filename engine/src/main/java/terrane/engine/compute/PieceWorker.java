@@ -54,6 +54,12 @@ public final class PieceWorker {
     /// A series with fewer rows costs more than they do.
     private static final int SHORT_ROWS = 256;
 
+    /// To send a row and to group it again takes as long as DuckDB needs for so many stored ones.
+    private static final int SENT_ROW_COST = 40;
+
+    /// So much of the room for groups is left for the next task at least.
+    private static final double GROWTH_MIN = 1.0 / 8;
+
     private final SeriesRequest series;
     private final RowBlock block = new RowBlock();
     private final Optional<CompiledExpr> onTags;
@@ -89,6 +95,9 @@ public final class PieceWorker {
     private @Nullable FlatPart flatPart;
 
     private long rowsRead;
+
+    /// Of the output after the last task.
+    private double fullness;
 
     /// The columns of the request, followed by those of its partial aggregates.
     public record Found(int rowCount, List<ColumnValues> columns) {}
@@ -265,6 +274,11 @@ public final class PieceWorker {
                                         ? 1_024
                                         : 32)
                         .sum();
+    }
+
+    /// Of how many groups it can hold the first rows.
+    public static long groupsMax(Shape.Top top, List<Column> columns) {
+        return TopOutput.groupsMax(top, rowBytes(columns));
     }
 
     public static TerraneException tooLarge(String what) {
@@ -487,9 +501,14 @@ public final class PieceWorker {
         return output.groupCount();
     }
 
-    /// Whether its result should be sent now, and another worker go on.
+    /// Whether its result should be sent now, and another worker go on. So it is if the next task
+    /// may not find room for its groups, and these are worth sending. Call this after each task.
     public boolean isDueToSend() {
-        return output.isDueToSend();
+        double growth = output.fullness() - fullness;
+        fullness = output.fullness();
+        return output.isDueToSend()
+                || (fullness + Math.max(GROWTH_MIN, 1.5 * growth) > 1
+                        && output.groupRowCount() <= rowsRead / SENT_ROW_COST);
     }
 
     public long rowsRead() {

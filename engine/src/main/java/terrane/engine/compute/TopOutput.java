@@ -37,6 +37,8 @@ final class TopOutput implements PieceOutput {
     private final int limit;
     private final PieceRequest.Ties ties;
 
+    private final long groupsMax;
+
     /// Only ties can be so many.
     private final long keptMax;
 
@@ -171,9 +173,7 @@ final class TopOutput implements PieceOutput {
             DeferredRows deferred,
             int rowBytes) {
         var shape = grouped.top();
-        long groupsMax =
-                PieceWorker.BYTES_MAX
-                        / ((2L * rowBytes + CANDIDATE_BYTES) * Math.max(1, shape.count()));
+        this.groupsMax = groupsMax(shape, rowBytes);
         this.groups =
                 new TagGroups(
                         grouped.keys().filter(compiler::readsOnlyTags).toList(),
@@ -202,6 +202,11 @@ final class TopOutput implements PieceOutput {
         var ofRows = shape.keys().stream().filter(key -> !compiler.readsOnlyTags(key.value()));
         this.isInOrder = ofRows.allMatch(key -> isTime(key) && key.isDescending() == isBackward);
         this.next = new Candidate(keys.size());
+    }
+
+    static long groupsMax(PieceRequest.Shape.Top shape, int rowBytes) {
+        return PieceWorker.BYTES_MAX
+                / ((2L * rowBytes + CANDIDATE_BYTES) * Math.max(1, shape.count()));
     }
 
     private static Key key(SortKey key, ExprCompiler compiler) {
@@ -633,6 +638,16 @@ final class TopOutput implements PieceOutput {
                 kept(false).stream().map(each -> Objects.requireNonNull(each.address)).toList(),
                 this::take);
         return new PieceWorker.Found(rows.count(), rows.values());
+    }
+
+    @Override
+    public double fullness() {
+        return heaps.size() <= 1 ? 0 : (double) heaps.size() / (double) groupsMax;
+    }
+
+    @Override
+    public long groupRowCount() {
+        return keptCount;
     }
 
     @Override
