@@ -17,13 +17,20 @@ import java.util.stream.Stream;
 /// @param filters all must hold too
 /// @param windows are computed over all rows of these times and conditions, before the filters
 /// @param mayBeCutAgain asks a region to refuse with [WindowBuckets#MANY] if the groups are many
-///   and small. From format level 17 on
+///   and small, or with [#MANY_ROWS] if the filters leave a large part of many rows. It need not.
+///   From format level 17 on
 public record PieceRequest(
         ScanRequest rows,
         List<RowExpr> filters,
         Shape shape,
         Optional<Windows> windows,
         boolean mayBeCutAgain) {
+    public static final String MANY_ROWS =
+            "a piece has so many rows that DuckDB is faster on the datanodes";
+
+    /// So many filtered rows of a region are sent, whatever part of the table they are.
+    public static final int FEW_ROWS = 1 << 18;
+
     public PieceRequest {
         filters = List.copyOf(filters);
     }

@@ -18,6 +18,7 @@ import terrane.core.table.ColumnType;
 import terrane.engine.aggregate.SourceSeparation;
 import terrane.engine.compute.PieceWorker;
 import terrane.engine.filter.LabelChoice;
+import terrane.engine.filter.PassedRows;
 import terrane.engine.flat.FlatChoice;
 import terrane.engine.flat.FlatRequest;
 import terrane.engine.index.LabelRange;
@@ -109,6 +110,10 @@ final class PieceScan {
     /// About how many rows the tasks have.
     private long rowCount;
 
+    /// With more groups of series, a thread sends them.
+    private long roundGroups = Long.MAX_VALUE;
+
+    private final PassedRows passed = new PassedRows();
     private boolean hasRanges;
     private boolean isFlat;
 
@@ -633,6 +638,17 @@ final class PieceScan {
         }
     }
 
+    /// The same for the filtered rows of a round.
+    private void checkRows(List<PieceWorker> workers, List<ScanPart> parts) {
+        if (request.mayBeCutAgain()
+                && request.shape() instanceof PieceRequest.Shape.Filtered
+                && passed.areManyWith(
+                        workers.stream().mapToLong(PieceWorker::rowsRead).sum(),
+                        parts.stream().mapToLong(ScanPart::rowCount).sum())) {
+            throw TerraneException.rejected(ErrorCode.UNSUPPORTED, PieceRequest.MANY_ROWS);
+        }
+    }
+
     private SeriesTable.View typicalSeries() throws IOException {
         var file = largestFile();
         return file.isPresent()
@@ -694,6 +710,7 @@ final class PieceScan {
                 region.rowsRead().add(windows.isPresent() ? 0 : worker.rowsRead());
                 parts.addAll(ArrowRows.parts(allocator, worker.result()));
             }
+            checkRows(workers, parts);
             hasFailed = false;
             return parts;
         } catch (ArithmeticException e) {

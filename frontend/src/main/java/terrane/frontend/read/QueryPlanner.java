@@ -548,16 +548,20 @@ public final class QueryPlanner {
             return Optional.empty();
         }
         var regions = leaders.values().stream().flatMap(List::stream).toList();
+        int readerCount = byReaders(regions).size();
         var limits =
                 excluded.containsKey(Method.DATANODE)
                         ? PieceLimits.NONE
-                        : PieceLimits.of(
-                                cut.get(), byReaders(regions).size() <= 1, select.hasOneMention());
+                        : PieceLimits.of(cut.get(), readerCount <= 1, select.hasOneMention());
         boolean takesPeriods =
                 cut.get().takesPeriods() && cache.level().hasIfAvailable(FormatLevel.PERIODS);
         limits =
                 limits.with(Limit.LAST_ROWS, ability.isFirstCut() && !cut.get().hasNearestRows())
                         .with(Limit.BUCKETS, ability.isFirstCut() && mayHaveBuckets(cut.get()))
+                        .with(
+                                Limit.ROW_SHARE,
+                                readerCount <= PieceLimits.ROW_SHARE_READERS_MAX
+                                        && cache.level().hasIfAvailable(FormatLevel.BUCKETS))
                         .withPeriods(takesPeriods);
         return Optional.of(new QueryPlan.Pushdown(cut.get(), leaders, limits));
     }

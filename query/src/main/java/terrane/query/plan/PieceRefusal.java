@@ -19,9 +19,10 @@ public enum PieceRefusal {
     MANY_GROUPS(PieceRequest.tooMany("groups")),
     MANY_TIES(PieceRequest.tooMany("rows with equal keys")),
     LARGE_PARTITIONS(PieceRequest.tooMany(Windows.PARTITION_ROWS)),
+    /// The frontend may find this too.
+    MANY_ROWS(PieceRequest.MANY_ROWS),
 
     // The frontend finds these itself.
-    MANY_ROWS("a piece has so many rows that DuckDB is faster on the datanodes"),
     SEVERAL_REGIONS("a partition of a window may lie in several regions"),
     /// The same for windows with labels.
     SEVERAL_SERIES("a partition of a window may have several series"),

@@ -27,15 +27,18 @@ public record PieceLimits(long rowsMax, Set<Limit> limits, boolean takesPeriods)
         /// See [LastRowPiece#FEW].
         LAST_ROWS,
         /// See [PieceRequest#mayBeCutAgain].
-        BUCKETS
+        BUCKETS,
+        /// The same for filtered rows: regions know which part of their rows these are.
+        ROW_SHARE
     }
 
     public static final PieceLimits NONE = new PieceLimits(Long.MAX_VALUE, Set.of(), false);
 
-    /// From about so many rows on, DuckDB reads a region faster than the frontend gets them.
-    private static final int ROWS_MAX = 1 << 18;
+    /// For [Limit#ROW_SHARE]. More datanodes run DuckDB faster than one frontend takes their rows.
+    public static final int ROW_SHARE_READERS_MAX = 4;
 
-    /// The same if DuckDB would read rows that a join, a subquery or a window spares the piece.
+    /// The most rows if DuckDB would read some that a join, a subquery or a window spares the
+    /// piece.
     private static final int NARROWED_ROWS_MAX = 1 << 21;
 
     private static final int TAG_GROUPS_MAX = 1 << 15;
@@ -49,7 +52,9 @@ public record PieceLimits(long rowsMax, Set<Limit> limits, boolean takesPeriods)
         // Several datanodes cannot compute every aggregate. A second piece of one mention lists the
         // values of a tag.
         long rowsMax =
-                select.isNarrowedLate() || select.hasWindows() ? NARROWED_ROWS_MAX : ROWS_MAX;
+                select.isNarrowedLate() || select.hasWindows()
+                        ? NARROWED_ROWS_MAX
+                        : PieceRequest.FEW_ROWS;
         // For `ASOF`, the frontend merges the rows faster than a datanode sorts them.
         return new PieceLimits(select.hasNearestRows() ? Long.MAX_VALUE : rowsMax, Set.of(), false)
                 .with(Limit.WINDOW_ROWS, select.leavesWindows())
@@ -72,7 +77,8 @@ public record PieceLimits(long rowsMax, Set<Limit> limits, boolean takesPeriods)
     /// What a region is asked.
     PieceRequest apply(CutSelect.Piece piece) {
         var request =
-                limits.contains(Limit.BUCKETS) && mayRefuse(piece)
+                (limits.contains(Limit.BUCKETS) && mayRefuse(piece))
+                                || isLeftToRegions(piece.request())
                         ? piece.request().refusable()
                         : piece.request();
         if (limits.contains(Limit.LAST_ROWS)
@@ -85,10 +91,18 @@ public record PieceLimits(long rowsMax, Set<Limit> limits, boolean takesPeriods)
                 : request;
     }
 
+    /// Whether the regions decide how many rows are too many.
+    private boolean isLeftToRegions(PieceRequest request) {
+        return limits.contains(Limit.ROW_SHARE)
+                && rowsMax == PieceRequest.FEW_ROWS
+                && request.shape() instanceof Shape.Filtered
+                && !(request.filters().isEmpty() && request.rows().predicates().isEmpty());
+    }
+
     /// Regions refuse percentiles long before they must, so only if buckets will do.
     private static boolean mayRefuse(CutSelect.Piece piece) {
         var request = piece.request();
-        if (request.hasPeriodGroups()) {
+        if (!request.hasGroups() || request.hasPeriodGroups()) {
             return false;
         }
         if (!request.hasRanks()) {
@@ -111,7 +125,10 @@ public record PieceLimits(long rowsMax, Set<Limit> limits, boolean takesPeriods)
     void check(PieceRequest request, long rowCount) {
         if (rowCount > rowsMax
                 && request.shape() instanceof Shape.Filtered
-                && (limits.contains(Limit.WINDOW_ROWS) || request.windows().isEmpty())) {
+                && !isLeftToRegions(request)
+                && request.windows().stream()
+                        .allMatch(
+                                each -> limits.contains(Limit.WINDOW_ROWS) && !each.dropsRows())) {
             throw PieceRefusal.MANY_ROWS.exception(null);
         }
     }
