@@ -88,6 +88,9 @@ final class PieceScan {
 
     private static final int JOINED_FILES_MAX = 4;
 
+    /// A thread can hold the first rows of so many shares.
+    private static final int SHARES_HELD = 4;
+
     /// Windows read all files again for each share of a range.
     private static final int WINDOW_RANGE_SERIES = 1 << 13;
 
@@ -226,12 +229,13 @@ final class PieceScan {
             var ranges = ranges();
             hasRanges = ranges.size() > 1;
             if (hasRanges) {
+                roundGroups = ROUND_GROUPS;
                 addRangeTasks(ranges);
             } else if (request.windows().isPresent()) {
                 addWindowTasks();
             } else if (!choosesByPrefixes() && flatChoice().isFaster()) {
                 addFlatTasks();
-            } else {
+            } else if (!addShareTasks()) {
                 addTasks();
             }
             isPlanned = true;
@@ -332,8 +336,8 @@ final class PieceScan {
         var shares =
                 new WindowShares(
                         request, region, series, wanted(range), files, WindowShares.SHARE_BYTES);
-        for (var share : shares.divide()) {
-            reports.addAll(shares.read(share, worker));
+        for (int i = 0; i < shares.count(); i++) {
+            reports.addAll(shares.readNext(worker));
         }
     }
 
@@ -396,10 +400,57 @@ final class PieceScan {
         var shares =
                 new WindowShares(request, region, series, wanted, files, WindowShares.SHARE_BYTES);
         rowCount = shares.rowCount();
-        for (var share : shares.divide()) {
-            tasks.add(
-                    new Task(TimeRange.ALL, worker -> reports.addAll(shares.read(share, worker))));
+        for (int i = 0; i < shares.count(); i++) {
+            tasks.add(new Task(TimeRange.ALL, worker -> reports.addAll(shares.readNext(worker))));
         }
+    }
+
+    /// For the first rows of more groups of series than a thread can hold: a task reads some whole
+    /// groups over all times, so that they are sent once.
+    ///
+    /// @return whether it has added tasks
+    private boolean addShareTasks() throws IOException {
+        if (!(request.shape() instanceof PieceRequest.Shape.TopOfGroups shape)
+                || !hasOnlyTagKeys(shape)
+                || LastRowPiece.of(request, region.schema()).isPresent()) {
+            return false;
+        }
+        long groupsMax = PieceWorker.groupsMax(shape.top(), columns);
+        var slices = WindowShares.slices(request, region);
+        if (slices.isEmpty()
+                || groupsMax < SHARES_HELD
+                || typicalSeries().count() < groupsMax / 2) {
+            return false;
+        }
+        var division = WindowShares.division(shape.columnIds(), request, region, slices, wanted);
+        if (division.partitionCount() < groupsMax) {
+            return false;
+        }
+        wanted.selector().keep(slices);
+        var chain = isNewestFirst() ? slices.reversed() : slices;
+        int count = division.divide(Long.MAX_VALUE, groupsMax / SHARES_HELD);
+        for (int i = 0; i < count; i++) {
+            int share = i;
+            Reading reading =
+                    worker -> {
+                        var own = division.wanted(share, share + 1);
+                        for (var slice : chain) {
+                            merge(slice, own, 0, 1, worker);
+                        }
+                    };
+            tasks.add(new Task(TimeRange.ALL, reading));
+        }
+        roundGroups = groupsMax - groupsMax / SHARES_HELD - 1;
+        rowCount = slices.stream().mapToLong(SeriesSlice::rowCount).sum();
+        return true;
+    }
+
+    private boolean hasOnlyTagKeys(PieceRequest.Shape.TopOfGroups shape) {
+        var tagIds = region.schema().tags().stream().map(Column::id).toList();
+        return shape.spans().isEmpty()
+                && shape.keys()
+                        .allMatch(key ->
+                                key instanceof RowExpr.Stored(int id) && tagIds.contains(id));
     }
 
     private void addTasks() throws IOException {
@@ -698,7 +749,7 @@ final class PieceScan {
                 }
                 checkGroups(worker, ++taskCount);
                 if ((hasRounds() && bytes(parts) >= ROUND_BYTES)
-                        || (hasRanges && worker.seriesGroupCount() > ROUND_GROUPS)
+                        || worker.seriesGroupCount() > roundGroups
                         || worker.isDueToSend()) {
                     break;
                 }

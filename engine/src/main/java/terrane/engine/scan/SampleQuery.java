@@ -180,7 +180,7 @@ final class SampleQuery implements AutoCloseable {
     }
 
     private void list(SeriesSelector selector) throws IOException {
-        var whole = SeriesShare.divide(List.of(), List.of(), 1, selector).getFirst();
+        var whole = SeriesShare.all();
         var local =
                 region.files().stream()
                         .map(source -> new SeriesSlice.LocalFile(source.path(), source.file()))

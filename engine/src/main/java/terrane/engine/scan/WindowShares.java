@@ -1,5 +1,7 @@
 package terrane.engine.scan;
 
+import org.jspecify.annotations.Nullable;
+
 import terrane.core.HeapLimit;
 import terrane.core.scan.PieceRequest;
 import terrane.core.scan.TimeRange;
@@ -10,10 +12,11 @@ import terrane.engine.region.RegionEngine;
 import terrane.engine.series.FileCaches;
 import terrane.engine.series.RowCollector;
 import terrane.engine.series.SeriesRequest;
-import terrane.engine.series.SeriesShare;
 import terrane.engine.series.SeriesSlice;
 import terrane.engine.series.SliceReader;
 import terrane.engine.series.WantedSeries;
+import terrane.engine.share.SeriesDivision;
+import terrane.engine.share.ShareTurns;
 import terrane.engine.window.WindowStage;
 
 import java.io.IOException;
@@ -27,9 +30,12 @@ import java.util.stream.Stream;
 
 /// Divides a piece with windows into shares of whole partitions, and reads each over all times.
 final class WindowShares {
-    /// A thread may hold eight times as much, because shares are not of equal size.
+    /// A thread may hold eight times as much, because a partition or its texts may be large.
     static final long SHARE_BYTES =
             HeapLimit.of(8L << 20, 64 * Runtime.getRuntime().availableProcessors());
+
+    /// A thread that reads scattered shares together holds as much as so many.
+    private static final int TURN_SHARES = 3;
 
     private static final int PART_HASHES = 1 << 15;
 
@@ -38,7 +44,13 @@ final class WindowShares {
     private final SeriesRequest stored;
     private final WantedSeries wanted;
     private final FileCaches files;
-    private final List<SeriesSlice> slices = new ArrayList<>();
+    private final List<SeriesSlice> slices;
+
+    /// Null if there is one share.
+    private final @Nullable SeriesDivision division;
+
+    private final int count;
+    private final ShareTurns turns;
     private final long rowCount;
     private final long shareBytes;
 
@@ -61,21 +73,57 @@ final class WindowShares {
         this.stored = stored;
         this.wanted = wanted;
         this.files = files;
+        this.slices = slices(request, region);
+        wanted.selector().keep(slices);
+        this.rowCount = estimateRows(files(slices), memtables(request, region), wanted);
+        long shareRows = Math.max(1, shareBytes / WindowStage.rowBytes(stored));
+        var tagIds = request.windows().orElseThrow().tagIds();
+        this.division =
+                rowCount <= shareRows || tagIds.isEmpty()
+                        ? null
+                        : division(tagIds, request, region, slices, wanted);
+        this.count = division == null ? 1 : division.divide(shareRows, Long.MAX_VALUE);
+        this.turns =
+                new ShareTurns(
+                        count,
+                        division != null && division.isScattered() ? TURN_SHARES * shareBytes : 0,
+                        Runtime.getRuntime().availableProcessors());
+    }
+
+    /// All that a piece reads, in order of time.
+    static List<SeriesSlice> slices(PieceRequest request, RegionEngine.RegionSources region) {
+        var slices = new ArrayList<SeriesSlice>();
         for (var part :
                 Overlap.groups(request.rows().times(), region.files(), region.memtables())) {
             slices.addAll(RowScanner.slices(part, region.memtables(), RowScanner.MEMTABLE_ROWS));
         }
-        wanted.selector().keep(slices);
-        this.rowCount =
-                estimateRows(
-                        slices.stream()
-                                .flatMap(slice -> slice.files().stream())
-                                .distinct()
-                                .toList(),
-                        region.memtables().stream()
-                                .filter(each -> each.times().overlaps(request.rows().times()))
-                                .toList(),
-                        wanted);
+        return slices;
+    }
+
+    static SeriesDivision division(
+            List<Integer> tagIds,
+            PieceRequest request,
+            RegionEngine.RegionSources region,
+            List<SeriesSlice> slices,
+            WantedSeries wanted)
+            throws IOException {
+        var division = new SeriesDivision(tagIds, wanted.selector());
+        for (var file : files(slices)) {
+            division.add(file);
+        }
+        memtables(request, region).forEach(division::add);
+        return division;
+    }
+
+    private static List<SeriesSlice.LocalFile> files(List<SeriesSlice> slices) {
+        return slices.stream().flatMap(slice -> slice.files().stream()).distinct().toList();
+    }
+
+    private static List<MemtableSnapshot> memtables(
+            PieceRequest request, RegionEngine.RegionSources region) {
+        return region.memtables().stream()
+                .filter(each -> each.times().overlaps(request.rows().times()))
+                .toList();
     }
 
     private static long estimateRows(
@@ -106,21 +154,24 @@ final class WindowShares {
         return rowCount;
     }
 
-    List<SeriesShare> divide() throws IOException {
-        var tagIds = request.windows().orElseThrow().tagIds();
-        var tags =
-                stored.schema().tags().stream().filter(tag -> tagIds.contains(tag.id())).toList();
-        long count = Math.ceilDiv(rowCount * WindowStage.rowBytes(stored), shareBytes);
-        return SeriesShare.divide(tags, slices, Math.toIntExact(count), wanted.selector());
+    /// So often [#readNext] must be called.
+    int count() {
+        return count;
     }
 
-    /// @return the parts with the hashes of its partitions, if the request asks for these
-    List<ScanPart> read(SeriesShare share, PieceWorker worker) throws IOException {
+    /// Reads the next shares, if any are left.
+    ///
+    /// @return the parts with the hashes of their partitions, if the request asks for these
+    List<ScanPart> readNext(PieceWorker worker) throws IOException {
+        var turn = turns.next().orElse(null);
+        if (turn == null) {
+            return List.of();
+        }
         var rows =
                 Objects.requireNonNullElseGet(
                         spare.poll(), () -> new RowCollector(stored, stored.columns()));
         var stage = new WindowStage(request, stored, rows);
-        var own = share.wanted(wanted.selector());
+        var own = division == null ? wanted.asShare() : division.wanted(turn.from(), turn.to());
         boolean isReported = request.windows().orElseThrow().isReported();
         for (var slice : slices) {
             for (var step : stage.hasSteps() ? steps(slice, own) : List.of(slice)) {
@@ -130,6 +181,7 @@ final class WindowShares {
             }
         }
         region.rowsRead().add(stage.rowsRead());
+        turns.end(turn, stage.addedBytes());
         if (isReported || worker.wants(TimeRange.ALL)) {
             stage.passRest(worker);
         }
@@ -144,8 +196,9 @@ final class WindowShares {
 
     private void read(SeriesSlice step, WantedSeries own, WindowStage stage, PieceWorker worker)
             throws IOException {
-        // An ordinary share stays whole.
-        if (stage.hasSteps() && 2 * stage.sizeBytes() > 3 * shareBytes) {
+        // An ordinary share stays whole, and a large bucket is not copied for each step.
+        if (stage.hasSteps()
+                && 2 * stage.sizeBytes() > 3 * Math.max(shareBytes, stage.keptBytes())) {
             stage.passComplete(worker, step.times().from() - 1);
         }
         try (var reader = SliceReader.open(stored, step, own, files)) {

@@ -33,6 +33,7 @@ import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
@@ -368,23 +369,22 @@ final class OpenSlice implements Closeable {
             return;
         }
         var matcher = all.commonNumbers(request.schema().tags());
-        var common = new ArrayList<int[]>();
-        var numbersOf = new IdentityHashMap<SeriesTable.View, int[]>();
+        record Matched(int[] own, int[] common) {}
+        var matched = new IdentityHashMap<SeriesTable.View, Matched>();
         for (int i = 0; i < sources.size(); i++) {
-            var chosen = wanted.get(i);
-            common.add(
-                    numbersOf.computeIfAbsent(
-                            sources.get(i).series(), series -> matcher.numbers(series, chosen)));
+            var series = sources.get(i).series();
+            if (!matched.containsKey(series)) {
+                int[] own = wanted.get(i).stream().toArray();
+                matched.put(series, new Matched(own, matcher.numbers(series, own)));
+            }
         }
         seriesCount = matcher.count();
         numbers = new int[sources.size()][seriesCount];
         for (int i = 0; i < numbers.length; i++) {
             Arrays.fill(numbers[i], -1);
-            int[] ofSeries = common.get(i);
-            for (int own = 0; own < ofSeries.length; own++) {
-                if (ofSeries[own] >= 0) {
-                    numbers[i][ofSeries[own]] = own;
-                }
+            var some = Objects.requireNonNull(matched.get(sources.get(i).series()));
+            for (int at = 0; at < some.own().length; at++) {
+                numbers[i][some.common()[at]] = some.own()[at];
             }
         }
     }

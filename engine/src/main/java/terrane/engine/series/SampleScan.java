@@ -416,14 +416,14 @@ public final class SampleScan {
                 private final KeyNumbers inSlice = new KeyNumbers();
 
                 @Override
-                public int[] numbers(SeriesTable.View series, BitSet wanted) {
+                public int[] numbers(SeriesTable.View series, int[] wanted) {
                     var found = Objects.requireNonNull(known.get(series));
-                    int[] common = new int[series.count()];
-                    Arrays.fill(common, -1);
-                    for (int i = 0; i < found.own().length; i++) {
-                        if (found.keys()[i] != SampleSink.UNWANTED) {
-                            common[found.own()[i]] = inSlice.number(found.keys()[i]);
+                    int[] common = new int[wanted.length];
+                    for (int i = 0, at = 0; i < wanted.length; i++) {
+                        while (found.own()[at] != wanted[i]) {
+                            at++;
                         }
+                        common[i] = inSlice.number(found.keys()[at]);
                     }
                     return common;
                 }

@@ -15,6 +15,9 @@ import java.util.List;
 /// Gives the series of several sources common numbers: series with the same values of some tags get
 /// the same one. Each distinct value is looked up once for each source.
 public final class SeriesMatcher implements WantedSeries.CommonNumbers {
+    /// With more values for each wanted series, an array for all costs more than it saves.
+    private static final int REMEMBERED_VALUES_MAX = 64;
+
     private final List<Column> tags;
     private final PackedDictionary[] values;
 
@@ -47,46 +50,60 @@ public final class SeriesMatcher implements WantedSeries.CommonNumbers {
         return code == 0 ? null : values[tag].values().get(code - 1);
     }
 
-    @Override
+    /// @return for each series its common number; -1 if it is not wanted
     public int[] numbers(SeriesTable.View series, BitSet wanted) {
+        int[] own = wanted.stream().toArray();
+        int[] common = numbers(series, own);
+        int[] numbers = new int[series.count()];
+        Arrays.fill(numbers, -1);
+        for (int i = 0; i < own.length; i++) {
+            numbers[own[i]] = common[i];
+        }
+        return numbers;
+    }
+
+    @Override
+    public int[] numbers(SeriesTable.View series, int[] wanted) {
         int[][] codes = new int[tags.size()][];
         for (int tag = 0; tag < codes.length; tag++) {
             codes[tag] = codes(series, wanted, tag);
         }
-        int[] numbers = new int[series.count()];
+        if (codes.length == 1) {
+            return codes[0];
+        }
+        int[] numbers = new int[wanted.length];
         byte[] key = new byte[Integer.BYTES * codes.length];
         for (int i = 0; i < numbers.length; i++) {
-            if (!wanted.get(i)) {
-                numbers[i] = -1;
-            } else if (codes.length == 1) {
-                numbers[i] = codes[0][i];
-            } else {
-                int at = 0;
-                for (int[] tag : codes) {
-                    key[at++] = (byte) tag[i];
-                    key[at++] = (byte) (tag[i] >>> 8);
-                    key[at++] = (byte) (tag[i] >>> 16);
-                    key[at++] = (byte) (tag[i] >>> 24);
-                }
-                numbers[i] = groups.code(key, 0, key.length);
+            int at = 0;
+            for (int[] tag : codes) {
+                key[at++] = (byte) tag[i];
+                key[at++] = (byte) (tag[i] >>> 8);
+                key[at++] = (byte) (tag[i] >>> 16);
+                key[at++] = (byte) (tag[i] >>> 24);
             }
+            numbers[i] = groups.code(key, 0, key.length);
         }
         return numbers;
     }
 
     /// For each wanted series the common code of its value, 0 for null.
-    private int[] codes(SeriesTable.View series, BitSet wanted, int tag) {
-        int[] codes = new int[series.count()];
-        var own = series.tag(tags.get(tag).id());
-        if (own.isPresent()) {
-            int[] common = new int[own.get().valueCount() + 1];
-            for (int i = wanted.nextSetBit(0); i >= 0; i = wanted.nextSetBit(i + 1)) {
-                int code = own.get().codes()[i];
-                if (code > 0 && common[code] == 0) {
-                    byte[] value = own.get().value(code - 1);
-                    common[code] = 1 + values[tag].code(value, 0, value.length);
+    private int[] codes(SeriesTable.View series, int[] wanted, int tag) {
+        int[] codes = new int[wanted.length];
+        var own = series.tag(tags.get(tag).id()).orElse(null);
+        if (own == null) {
+            return codes;
+        }
+        boolean remembers = own.valueCount() / REMEMBERED_VALUES_MAX <= wanted.length;
+        int[] common = new int[remembers ? own.valueCount() + 1 : 0];
+        for (int i = 0; i < wanted.length; i++) {
+            int code = own.codes()[wanted[i]];
+            codes[i] = remembers ? common[code] : 0;
+            if (code > 0 && codes[i] == 0) {
+                byte[] value = own.value(code - 1);
+                codes[i] = 1 + values[tag].code(value, 0, value.length);
+                if (remembers) {
+                    common[code] = codes[i];
                 }
-                codes[i] = common[code];
             }
         }
         return codes;

@@ -268,7 +268,7 @@ public final class SeriesSelector {
     }
 
     /// The series of a memtable: a selection if it has many, otherwise all.
-    SeriesTable.View series(MemtableSnapshot memtable) {
+    public SeriesTable.View series(MemtableSnapshot memtable) {
         return select(memtable.series()).map(Selection::series).orElse(memtable.series());
     }
 

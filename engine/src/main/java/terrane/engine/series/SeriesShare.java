@@ -77,7 +77,7 @@ public final class SeriesShare {
             var own = wanted.of(series);
             if (own.cardinality() > largest) {
                 ofLargest.clear();
-                largest = sample(tags, series, own, SAMPLES, ofLargest);
+                largest = sample(tags, series, own, ofLargest);
             }
             // All smaller sources together fit.
             if (own.cardinality() * sourceCount > sink.openSeriesMax(held.ofFullWindow())) {
@@ -121,22 +121,9 @@ public final class SeriesShare {
         return file.series();
     }
 
-    /// Divides by some of the tags, so that series which agree in them stay together. Judges by the
-    /// slice with the most rows.
-    ///
-    /// @return from one to `count` shares, which have each series once
-    public static List<SeriesShare> divide(
-            List<Column> tags, List<SeriesSlice> slices, int count, SeriesSelector selector)
-            throws IOException {
-        var keys = new ArrayList<byte[][]>();
-        var largest = slices.stream().max(Comparator.comparingLong(SeriesSlice::rowCount));
-        if (count > 1 && !tags.isEmpty() && largest.isPresent()) {
-            var wanted = new WantedSeries(selector);
-            for (var series : sources(largest.get(), selector)) {
-                var _ = sample(tags, series, wanted.of(series), Math.max(SAMPLES, 8 * count), keys);
-            }
-        }
-        return between(tags, keys, Math.max(1, Math.min(count, keys.size())));
+    /// The share that has every series.
+    public static SeriesShare all() {
+        return new SeriesShare(List.of(), null, null);
     }
 
     /// A slice for each source, so that its series are looked at once, and only one source's at a
@@ -157,16 +144,6 @@ public final class SeriesShare {
             }
         }
         return List.copyOf(sources.values());
-    }
-
-    private static List<SeriesTable.View> sources(SeriesSlice slice, SeriesSelector selector)
-            throws IOException {
-        var sources = new ArrayList<SeriesTable.View>();
-        for (var file : slice.files()) {
-            sources.add(selector.index(file.file().name(), file.path()).series());
-        }
-        slice.memtables().forEach(memtable -> sources.add(selector.series(memtable)));
-        return sources;
     }
 
     /// Takes the bounds from a sample of the series.
@@ -219,34 +196,12 @@ public final class SeriesShare {
                 && (before == null || Arrays.compareUnsigned(bytes, before[0]) <= 0);
     }
 
-    /// The series of this share that meet the conditions.
-    public WantedSeries wanted(SeriesSelector selector) {
-        return new WantedSeries(selector) {
-            @Override
-            BitSet find(SeriesTable.View series) {
-                var wanted = super.find(series);
-                SeriesShare.this.narrow(series, wanted);
-                return wanted;
-            }
-
-            // The next share has the other series of a page.
-            @Override
-            boolean isReadAgain() {
-                return true;
-            }
-        };
-    }
-
     /// @return how many series are wanted
     private static int sample(
-            List<Column> tags,
-            SeriesTable.View series,
-            BitSet wanted,
-            int samples,
-            List<byte[][]> keys) {
+            List<Column> tags, SeriesTable.View series, BitSet wanted, List<byte[][]> keys) {
         int[] numbers = wanted.stream().toArray();
         var views = views(tags, series);
-        int step = 1 + numbers.length / samples;
+        int step = 1 + numbers.length / SAMPLES;
         for (int i = 0; SamplePlaces.of(i, step) < numbers.length; i++) {
             keys.add(key(views, numbers[(int) SamplePlaces.of(i, step)]));
         }

@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.WeakHashMap;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /// The series of each source that meet all conditions on tags. They are found once for a source,
@@ -34,6 +35,24 @@ public class WantedSeries {
         };
     }
 
+    /// For one of several shares. It caches the pages, whose other series the next share has.
+    ///
+    /// @param finder gives those of its series that meet the conditions
+    public static WantedSeries ofShare(
+            SeriesSelector selector, Function<SeriesTable.View, BitSet> finder) {
+        return new WantedSeries(selector) {
+            @Override
+            BitSet find(SeriesTable.View series) {
+                return finder.apply(series);
+            }
+
+            @Override
+            boolean isReadAgain() {
+                return true;
+            }
+        };
+    }
+
     /// Then decoding takes most of a scan's time, so it caches the pages.
     boolean areReduced() {
         return false;
@@ -41,6 +60,11 @@ public class WantedSeries {
 
     public SeriesSelector selector() {
         return selector;
+    }
+
+    /// The same series as the only share, for one thread.
+    public WantedSeries asShare() {
+        return ofShare(selector, new WantedSeries(selector)::find);
     }
 
     /// @param series all of a source, or what [#selector] has left of them
@@ -51,8 +75,9 @@ public class WantedSeries {
 
     /// Gives the wanted series of the sources of one slice common numbers.
     interface CommonNumbers {
-        /// @return for each series its common number; -1 if it is not wanted
-        int[] numbers(SeriesTable.View series, BitSet wanted);
+        /// @param wanted numbers among these series
+        /// @return the common number of each
+        int[] numbers(SeriesTable.View series, int[] wanted);
 
         /// An upper bound of the numbers so far.
         int count();

@@ -62,7 +62,18 @@ public final class WindowStage {
     /// Of the texts and stretches of the rows.
     private long otherBytes;
 
+    private long keptBytes;
+    private long droppedBytes;
     private long rowsRead;
+
+    /// The source of the last run, and its tags in the order of [#tagIds].
+    private SeriesTable.@Nullable View source;
+
+    private final SeriesTable.@Nullable TagView[] sourceTags;
+
+    /// The number of the last run's series. A source mostly has them in the order of the one
+    /// before.
+    private int lastSeries = -1;
 
     private static final class Partition {
         final long hash;
@@ -144,6 +155,7 @@ public final class WindowStage {
                 windows.labels().isEmpty() || windows.tagIds().equals(Windows.SERIES_TAGS),
                 windows.labels());
         windows.buckets().ifPresent(each -> FrameAggregates.check(isValid(each.spans()), each));
+        this.sourceTags = new SeriesTable.TagView[tagIds.size()];
         this.seriesKeys = new SeriesKeys(tagIds.size());
         this.partitionKeys = new SeriesKeys(windows.tagIds().size());
     }
@@ -271,6 +283,16 @@ public final class WindowStage {
                 + (long) SERIES_BYTES * series.size();
     }
 
+    /// Its [#sizeBytes] after the last [#passComplete].
+    public long keptBytes() {
+        return keptBytes;
+    }
+
+    /// What it would hold without [#passComplete].
+    public long addedBytes() {
+        return droppedBytes + sizeBytes();
+    }
+
     private void checkRoom(long moreBytes) {
         if (sizeBytes() + moreBytes > PieceWorker.BYTES_MAX) {
             throw PieceWorker.tooLarge(Windows.PARTITION_ROWS);
@@ -278,13 +300,28 @@ public final class WindowStage {
     }
 
     private Series series(SeriesRun run) {
-        var key = key(run, tagIds);
-        int hash = SeriesKeys.hash(key);
-        int number = seriesKeys.find(key, hash);
-        if (number >= 0) {
-            return series.get(number);
+        var own = run.series();
+        int next = lastSeries + 1 < series.size() ? lastSeries + 1 : 0;
+        if (next < series.size()
+                && series.get(next).number == run.number()
+                && series.get(next).source.equals(own)) {
+            lastSeries = next;
+            return series.get(next);
         }
-        var _ = seriesKeys.add(key, hash);
+        if (!own.equals(source)) {
+            source = own;
+            Arrays.setAll(sourceTags, i -> own.tag(tagIds.get(i)).orElse(null));
+        }
+        byte[] @Nullable [] key = new byte[sourceTags.length][];
+        for (int i = 0; i < key.length; i++) {
+            key[i] = value(sourceTags[i], run.number());
+        }
+        int hash = SeriesKeys.hash(key);
+        lastSeries = seriesKeys.find(key, hash);
+        if (lastSeries >= 0) {
+            return series.get(lastSeries);
+        }
+        lastSeries = seriesKeys.add(key, hash);
         series.add(new Series(run.series(), run.number()));
         partition(key(run, layout.windows().tagIds())).members.add(series.getLast());
         return series.getLast();
@@ -320,8 +357,11 @@ public final class WindowStage {
     }
 
     static byte @Nullable [] tagValue(SeriesRun run, int id) {
-        var tag = run.series().tag(id).orElse(null);
-        int code = tag == null ? 0 : tag.codes()[run.number()];
+        return value(run.series().tag(id).orElse(null), run.number());
+    }
+
+    private static byte @Nullable [] value(SeriesTable.@Nullable TagView tag, int series) {
+        int code = tag == null ? 0 : tag.codes()[series];
         return tag == null || code == 0 ? null : tag.value(code - 1);
     }
 
@@ -363,8 +403,11 @@ public final class WindowStage {
                 keptCount += count;
             }
         }
+        long before = sizeBytes();
         otherBytes = otherBytes * keptCount / Math.max(1, kept.length);
         rows.keep(Arrays.copyOf(kept, keptCount));
+        keptBytes = sizeBytes();
+        droppedBytes += before - keptBytes;
     }
 
     /// Call this once, after the last run of all its partitions.

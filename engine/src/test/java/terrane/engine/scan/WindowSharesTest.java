@@ -328,8 +328,8 @@ class WindowSharesTest {
                             addLines(found, lines);
                             return 0;
                         });
-        for (var share : shares.divide()) {
-            assertThat(shares.read(share, worker)).isEmpty();
+        for (int i = 0; i < shares.count(); i++) {
+            assertThat(shares.readNext(worker)).isEmpty();
         }
         addLines(worker.result(), lines);
         lines.sort(
