@@ -270,8 +270,28 @@ public final class JoinLookups {
         var operands = resolved.operands();
         return Stream.of(operands, operands.reversed())
                 .filter(sides -> isOwn(sides.getFirst()) && isOf(place, sides.getLast()))
+                .filter(sides -> !isLookedUp(sides.getFirst(), sides.getLast(), place))
                 .findFirst()
                 .flatMap(sides -> key(sides.getFirst(), sides.getLast(), place, matchesNull));
+    }
+
+    /// Whether an equality compares a field with an aggregate, as `v = max_v` does. The other keys
+    /// find that, and as one more key it would make a group of each value.
+    private boolean isLookedUp(Expr own, Expr value, int place) {
+        var other = others.get(place).uncut();
+        return reads(own, Column.Semantic.FIELD)
+                && other.kind() == RelationNode.Kind.SUBQUERY
+                && other.query().kind() == QueryNode.Kind.SELECT_NODE
+                && JoinTree.above(leaf, select.from()).stream()
+                        .allMatch(join -> join.joinType().matches("INNER|SEMI"))
+                && foreignNames(value).anyMatch(name -> isAggregate(name, other.query()));
+    }
+
+    private boolean isAggregate(Expr name, QueryNode query) {
+        return query.items().stream()
+                .filter(item ->
+                        item.alias().filter(name.path().getLast()::equalsIgnoreCase).isPresent())
+                .anyMatch(item -> Trees.hasAggregate(item, scope.functions()));
     }
 
     private Optional<LookupPartner.Key> key(Expr own, Expr other, int place, boolean matchesNull) {
