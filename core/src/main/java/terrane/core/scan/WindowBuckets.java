@@ -24,6 +24,12 @@ public record WindowBuckets(Spans spans, Kept kept) {
         LAST
     }
 
+    /// One bucket for all times that a scan takes.
+    public static Spans allTimes(long unitsPerSecond) {
+        long limit = SECONDS_MAX * unitsPerSecond;
+        return new PieceRequest.TimeSpans(2 * limit + 1, limit + 1, Long.MIN_VALUE);
+    }
+
     public boolean keepsOneRow() {
         return kept != Kept.ALL;
     }

@@ -165,13 +165,13 @@ public final class QueryPlanner {
                 () -> fastest(select, /* mayHaveParts= */ true, excluded, ability), excluded);
     }
 
-    /// As [#plan], for a stage that gains only if the scans compute it at the first attempt.
+    /// As [#plan], for a stage that gains only if the scans compute it at once, or in buckets.
     ///
     /// @throws TerraneException.Rejected with code UNSUPPORTED otherwise
     QueryPlan planPieces(AnalyzedSelect stage, Map<Method, String> excluded, ScanAbility ability)
             throws InterruptedException {
         var plan =
-                ability == ScanAbility.LOOKUPS
+                ability == ScanAbility.LOOKUPS || ability.hasBucketGroups()
                         ? pushdown(stage.withTables(this::withCurrentRegions), excluded, ability)
                         : Optional.<QueryPlan.Pushdown>empty();
         return plan.orElseThrow(() ->

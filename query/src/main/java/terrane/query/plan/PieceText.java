@@ -81,7 +81,10 @@ public record PieceText(CutSelect.Piece piece) {
                                 : windows.labels().stream())
                 + list(
                         " and span of ",
-                        windows.buckets().stream().map(each -> length(each.spans())))
+                        windows.buckets().stream()
+                                .map(WindowBuckets::spans)
+                                .filter(each -> !each.equals(WindowBuckets.allTimes(timeUnits())))
+                                .map(this::length))
                 + list(" of the rows with ", windows.filters().stream().map(this::text));
     }
 
@@ -119,9 +122,12 @@ public record PieceText(CutSelect.Piece piece) {
                 : evenLength((PieceRequest.TimeSpans) spans);
     }
 
+    private long timeUnits() {
+        return piece.table().schema().timeIndex().type().unitsPerSecond();
+    }
+
     private String evenLength(PieceRequest.TimeSpans spans) {
-        long units = piece.table().schema().timeIndex().type().unitsPerSecond();
-        var length = Duration.ofSeconds(spans.length()).dividedBy(units);
+        var length = Duration.ofSeconds(spans.length()).dividedBy(timeUnits());
         return length.toString().substring(2).toLowerCase(Locale.ROOT);
     }
 

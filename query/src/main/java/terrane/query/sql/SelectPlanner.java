@@ -301,7 +301,7 @@ public final class SelectPlanner {
                                 select.analyzedAt,
                                 ability);
                 var tree = select.tree.orElseThrow().deepCopy();
-                if (ability == ScanAbility.BUCKETS || ability == ScanAbility.SORTED_GROUPS) {
+                if (ability.hasBucketGroups() || ability == ScanAbility.SORTED_GROUPS) {
                     var _ = DistinctOn.apply(QueryNode.root(tree), cutter.scans(), binder);
                 }
                 return new ParsedQuery<>(Optional.of(cutter.cut(tree)), "");

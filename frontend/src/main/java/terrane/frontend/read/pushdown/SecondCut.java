@@ -5,6 +5,7 @@ import static terrane.query.plan.PieceRefusal.MANY_GROUPS;
 import static terrane.query.plan.PieceRefusal.MANY_LAST_ROWS;
 import static terrane.query.plan.PieceRefusal.MANY_ROWS;
 import static terrane.query.plan.PieceRefusal.MANY_TIES;
+import static terrane.query.plan.PieceRefusal.OTHER;
 import static terrane.query.plan.PieceRefusal.UNFIT_LOOKUP;
 
 import terrane.core.ErrorCode;
@@ -35,14 +36,23 @@ public record SecondCut(Cutter cutter) {
         if (e.code() != ErrorCode.UNSUPPORTED) {
             return Optional.empty();
         }
+        var refusal = PieceRefusal.of(e);
+        if (tried.isFirstCut()
+                && first.hasRanks()
+                && (refusal == MANY_GROUPS || refusal == MANY_BUCKETS || refusal == OTHER)
+                && hasBuckets(ScanAbility.BUCKET_LOOKUPS)) {
+            return Optional.of(ScanAbility.BUCKET_LOOKUPS);
+        }
+        if (tried == ScanAbility.BUCKET_LOOKUPS && refusal == UNFIT_LOOKUP) {
+            return Optional.of(ScanAbility.BUCKETS);
+        }
         if (tried == ScanAbility.LOOKUPS && isDivided(first)) {
             return Optional.of(ScanAbility.UNDIVIDED);
         }
-        var refusal = PieceRefusal.of(e);
         if (tried == ScanAbility.SORTED_GROUPS && refusal != MANY_ROWS) {
             return withoutGroups(cutter.cut(ScanAbility.UNDIVIDED).filter(CutSelect::hasWindows));
         }
-        if (tried == ScanAbility.BUCKETS && refusal == MANY_GROUPS && first.pieces().size() > 1) {
+        if (tried.hasBucketGroups() && refusal == MANY_GROUPS && first.pieces().size() > 1) {
             return withoutGroups(cutter.cut(ScanAbility.UNDIVIDED));
         }
         if (!tried.isFirstCut()) {
@@ -54,8 +64,7 @@ public record SecondCut(Cutter cutter) {
         if (refusal != MANY_BUCKETS && (refusal == MANY_LAST_ROWS || hasLastRows())) {
             return Optional.of(ScanAbility.LAST_ROWS);
         }
-        if (first.mayHaveBuckets()
-                && cutter.cut(ScanAbility.BUCKETS).filter(CutSelect::hasBuckets).isPresent()) {
+        if (first.mayHaveBuckets() && hasBuckets(ScanAbility.BUCKETS)) {
             return Optional.of(ScanAbility.BUCKETS);
         }
         if (refusal != MANY_ROWS
@@ -86,6 +95,10 @@ public record SecondCut(Cutter cutter) {
                                         first.hasWindows() ? isLess(cut, first) : cut.hasWindows())
                                 .isPresent();
         return hasOther ? Optional.of(other) : Optional.empty();
+    }
+
+    private boolean hasBuckets(ScanAbility ability) throws InterruptedException {
+        return cutter.cut(ability).filter(CutSelect::hasBuckets).isPresent();
     }
 
     private boolean isDivided(CutSelect first) throws InterruptedException {

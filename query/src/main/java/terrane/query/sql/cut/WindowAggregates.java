@@ -2,6 +2,7 @@ package terrane.query.sql.cut;
 
 import static terrane.query.plan.OtherQueryException.unless;
 
+import terrane.core.scan.Percentile;
 import terrane.core.scan.PieceRequest.SortKey;
 import terrane.core.scan.RowExpr;
 import terrane.core.scan.RowExpr.Operation;
@@ -135,6 +136,7 @@ final class WindowAggregates {
                             .formatted(products(1, 1), products(0, 0), correlation());
             case "corr:2" -> correlation();
             case "median:1" -> quantile(call.argument(0), Expr.ofNumber("0.5"));
+            case "mad:1" -> deviation();
             case "quantile_cont:2", "quantile_disc:2", "quantile:2", "approx_quantile:2" ->
                     quantile(call.argument(0), call.argument(1));
             case "quantile_cont:1", "quantile_disc:1" -> quantile(withinGroup(), call.argument(0));
@@ -205,6 +207,21 @@ final class WindowAggregates {
         var counted = columns.filtered(real, true);
         var frame = frames.ascending(frames.written());
         return quantiles.sql(each -> columns.column(Windows.Function.of(each, counted, frame)));
+    }
+
+    /// The median of the distances from the median. Other frames would have other medians.
+    private String deviation() {
+        unless(
+                scope.ability().has(ScanAbility.TEXTS)
+                        && frames.written().equals(WindowCalls.ALL)
+                        && !call.isOrdered()
+                        && builder.sqlType(call).name().equals("DOUBLE"),
+                "mad needs all rows");
+        var median = new Percentile(Percentile.Method.CONTINUOUS, 0.5, "");
+        var real = columns.filtered(builder.build(call.argument(0), ScanType.DOUBLE), true);
+        var center = columns.stored(Windows.Function.of(median, real, WindowCalls.ALL));
+        var distance = Operation.ABS.of(Operation.SUBTRACT.of(real, center));
+        return columns.column(Windows.Function.of(median, distance, WindowCalls.ALL));
     }
 
     private String count() {

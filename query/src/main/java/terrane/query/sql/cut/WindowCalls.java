@@ -253,6 +253,11 @@ final class WindowCalls {
             return Windows.columnName(add(function.with(sorting)));
         }
 
+        /// The same, for the operand of another function.
+        RowExpr stored(Windows.Function function) {
+            return new RowExpr.Stored(Windows.columnId(add(function.with(sorting))));
+        }
+
         /// An operand in the rows that pass the call's `FILTER`, and else null.
         RowExpr filtered(RowExpr operand, boolean isReal) {
             return filter().map(each -> only(each, operand, isReal)).orElse(operand);

@@ -39,6 +39,11 @@ record WindowPartitions(
                 tagIds, first.labels(), spans.map(each -> new WindowBuckets(each, kept)));
     }
 
+    WindowPartitions inOneBucket(ColumnType time, WindowBuckets.Kept kept) {
+        var all = new WindowBuckets(WindowBuckets.allTimes(time.unitsPerSecond()), kept);
+        return new WindowPartitions(tagIds, labels, Optional.of(all));
+    }
+
     /// The two zeros are one value for DuckDB.
     static boolean isExactTag(Column column) {
         return column.semantic() == Column.Semantic.TAG

@@ -135,9 +135,20 @@ final class WindowRewrite {
             rewriteSortedGroups(partitions(List.of(keys), WindowBuckets.Kept.ALL), further);
             return;
         }
+        if (partitions.buckets().isEmpty() && needsWholePartitions(calls, partitions)) {
+            var time = relation.scan().table().schema().timeIndex();
+            partitions = partitions.inOneBucket(time.type(), found.kept());
+        }
         unless(partitions.buckets().isPresent(), "it has no buckets of time");
         changes.addAll(found.changes());
         finish(partitions.with(calls.functions()), true);
+    }
+
+    /// Other aggregates of groups by tags take little room, however many their rows are.
+    private boolean needsWholePartitions(WindowCalls calls, WindowPartitions partitions) {
+        return scope.ability().hasBucketGroups()
+                && !partitions.tagIds().isEmpty()
+                && calls.functions().stream().anyMatch(each -> each.percentile().isPresent());
     }
 
     /// Each row gets the aggregates of its group, and a condition keeps the first.

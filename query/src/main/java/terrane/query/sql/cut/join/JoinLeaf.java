@@ -4,6 +4,7 @@ import terrane.query.plan.TableScan;
 import terrane.query.sql.cut.relation.CutScope;
 import terrane.query.sql.cut.relation.FlatRelation;
 import terrane.query.sql.cut.relation.Trees;
+import terrane.query.sql.cut.relation.WindowedScan;
 import terrane.query.sql.cut.subquery.InnerConditions;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.QueryNode;
@@ -31,7 +32,13 @@ record JoinLeaf(
             RelationNode node, QueryNode select, Map<String, TableScan> scans, CutScope scope) {
         var flat = FlatRelation.within(select, node, scans, scope.binder());
         if (flat.isPresent()) {
-            return new JoinLeaf(node, flat, true, flat.get()::resolveColumns);
+            // Such groups must still come before the table that looks them up.
+            boolean hadGroups =
+                    scope.ability().hasLookups()
+                            && scope.windowed(flat.get().scan())
+                                    .filter(WindowedScan::replacesGroups)
+                                    .isPresent();
+            return new JoinLeaf(node, flat, !hadGroups, flat.get()::resolveColumns);
         }
         var inner = new InnerConditions(select, scans, scope);
         var branches = inner.branches(node);

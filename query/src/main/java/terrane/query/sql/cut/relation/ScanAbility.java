@@ -24,7 +24,11 @@ public enum ScanAbility {
     /// The same for many groups by tags and buckets of time.
     BUCKETS,
 
-    /// The same for any other groups and first rows by tags, and for windows over filtered windows.
+    /// That with lookups. Tried once percentiles have had too many groups.
+    BUCKET_LOOKUPS,
+
+    /// As [#BUCKETS], for any other groups and first rows by tags, and for windows over filtered
+    /// windows.
     SORTED_GROUPS,
 
     /// Aggregates over whole partitions as a join with groups. Tried if the scans cannot hold the
@@ -35,10 +39,10 @@ public enum ScanAbility {
     /// many.
     UNGROUPED;
 
-    /// Whether a scan may look up the values of a joined relation. A cut for last rows or buckets
-    /// would be lost if that fails.
+    /// Whether a scan may look up the values of a joined relation. Most second cuts would be lost
+    /// if that fails.
     public boolean hasLookups() {
-        return this == LOOKUPS || this == UNDIVIDED || this == TOTALS;
+        return this == LOOKUPS || this == UNDIVIDED || this == TOTALS || this == BUCKET_LOOKUPS;
     }
 
     /// Whether a region may ask for a second cut.
@@ -47,7 +51,11 @@ public enum ScanAbility {
     }
 
     public boolean isSecondCut() {
-        return this == LAST_ROWS || this == BUCKETS || this == SORTED_GROUPS;
+        return this == LAST_ROWS || hasBucketGroups() || this == SORTED_GROUPS;
+    }
+
+    public boolean hasBucketGroups() {
+        return this == BUCKETS || this == BUCKET_LOOKUPS;
     }
 
     /// Whether windows may need whole partitions for other keys than tags, buckets and the time.
