@@ -55,7 +55,7 @@ public final class PieceWorker {
     private static final int SHORT_ROWS = 256;
 
     /// To send a row and to group it again takes as long as DuckDB needs for so many stored ones.
-    private static final int SENT_ROW_COST = 40;
+    private static final int SENT_ROW_COST = 16;
 
     /// So much of the room for groups is left for the next task at least.
     private static final double GROWTH_MIN = 1.0 / 8;
