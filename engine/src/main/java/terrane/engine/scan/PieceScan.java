@@ -41,6 +41,7 @@ import terrane.engine.series.SeriesSlice;
 import terrane.engine.series.SliceReader;
 import terrane.engine.series.SortedSource;
 import terrane.engine.series.WantedSeries;
+import terrane.engine.share.FirstRowShares;
 import terrane.engine.statistics.ExprRanges;
 import terrane.engine.statistics.RowGroup;
 import terrane.engine.version.HiddenRows;
@@ -50,7 +51,6 @@ import terrane.engine.window.WindowStage;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -87,9 +87,6 @@ final class PieceScan {
     private static final int CHAIN_GROUPS = RANGE_SERIES + ROUND_GROUPS;
 
     private static final int JOINED_FILES_MAX = 4;
-
-    /// A thread can hold the first rows of so many shares.
-    private static final int SHARES_HELD = 4;
 
     /// Windows read all files again for each share of a range.
     private static final int WINDOW_RANGE_SERIES = 1 << 13;
@@ -405,30 +402,24 @@ final class PieceScan {
         }
     }
 
-    /// For the first rows of more groups of series than a thread can hold: a task reads some whole
-    /// groups over all times, so that they are sent once.
-    ///
-    /// @return whether it has added tasks
+    /// @return whether it has added tasks for [FirstRowShares]
     private boolean addShareTasks() throws IOException {
         if (!(request.shape() instanceof PieceRequest.Shape.TopOfGroups shape)
-                || !hasOnlyTagKeys(shape)
                 || LastRowPiece.of(request, region.schema()).isPresent()) {
             return false;
         }
-        long groupsMax = PieceWorker.groupsMax(shape.top(), columns);
-        var slices = WindowShares.slices(request, region);
-        if (slices.isEmpty()
-                || groupsMax < SHARES_HELD
-                || typicalSeries().count() < groupsMax / 2) {
+        var shares = new FirstRowShares(shape, PieceWorker.groupsMax(shape.top(), columns));
+        if (!shares.isPossible(region.schema()) || !shares.mayBeNeeded(typicalSeries())) {
             return false;
         }
+        var slices = WindowShares.slices(request, region);
         var division = WindowShares.division(shape.columnIds(), request, region, slices, wanted);
-        if (division.partitionCount() < groupsMax) {
+        int count = shares.divide(division);
+        if (count == 0) {
             return false;
         }
         wanted.selector().keep(slices);
         var chain = isNewestFirst() ? slices.reversed() : slices;
-        int count = division.divide(Long.MAX_VALUE, groupsMax / SHARES_HELD);
         for (int i = 0; i < count; i++) {
             int share = i;
             Reading reading =
@@ -440,17 +431,9 @@ final class PieceScan {
                     };
             tasks.add(new Task(TimeRange.ALL, reading));
         }
-        roundGroups = groupsMax - groupsMax / SHARES_HELD - 1;
-        rowCount = slices.stream().mapToLong(SeriesSlice::rowCount).sum();
+        roundGroups = shares.roundGroups();
+        rowCount = division.rowCount();
         return true;
-    }
-
-    private boolean hasOnlyTagKeys(PieceRequest.Shape.TopOfGroups shape) {
-        var tagIds = region.schema().tags().stream().map(Column::id).toList();
-        return shape.spans().isEmpty()
-                && shape.keys()
-                        .allMatch(key ->
-                                key instanceof RowExpr.Stored(int id) && tagIds.contains(id));
     }
 
     private void addTasks() throws IOException {
@@ -704,10 +687,10 @@ final class PieceScan {
         var file = largestFile();
         return file.isPresent()
                 ? wanted.selector().index(file.get().file().name(), file.get().path()).series()
-                : Collections.max(
-                                region.memtables(),
-                                Comparator.comparingLong(MemtableSnapshot::rowCount))
-                        .series();
+                : region.memtables().stream()
+                        .max(Comparator.comparingLong(MemtableSnapshot::rowCount))
+                        .map(MemtableSnapshot::series)
+                        .orElse(SeriesTable.View.FLAT);
     }
 
     /// What the workers compute.

@@ -196,9 +196,8 @@ final class WindowShares {
 
     private void read(SeriesSlice step, WantedSeries own, WindowStage stage, PieceWorker worker)
             throws IOException {
-        // An ordinary share stays whole, and a large bucket is not copied for each step.
-        if (stage.hasSteps()
-                && 2 * stage.sizeBytes() > 3 * Math.max(shareBytes, stage.keptBytes())) {
+        // An ordinary share stays whole.
+        if (stage.hasSteps() && 2 * stage.sizeBytes() > 3 * shareBytes) {
             stage.passComplete(worker, step.times().from() - 1);
         }
         try (var reader = SliceReader.open(stored, step, own, files)) {

@@ -141,6 +141,11 @@ public final class SeriesDivision {
         return partitions.size();
     }
 
+    /// Of the wanted series, at all times of their sources.
+    public long rowCount() {
+        return Arrays.stream(partitionRows).sum();
+    }
+
     /// A share has at least one partition, and more only within both limits.
     ///
     /// @return how many shares there are, at least one

@@ -28,6 +28,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /// Collects all rows of some partitions, and passes them to a [PieceWorker] with the values of
@@ -62,7 +63,9 @@ public final class WindowStage {
     /// Of the texts and stretches of the rows.
     private long otherBytes;
 
-    private long keptBytes;
+    /// The bucket behind the last [#passComplete].
+    private OptionalLong openBucket = OptionalLong.empty();
+
     private long droppedBytes;
     private long rowsRead;
 
@@ -283,11 +286,6 @@ public final class WindowStage {
                 + (long) SERIES_BYTES * series.size();
     }
 
-    /// Its [#sizeBytes] after the last [#passComplete].
-    public long keptBytes() {
-        return keptBytes;
-    }
-
     /// What it would hold without [#passComplete].
     public long addedBytes() {
         return droppedBytes + sizeBytes();
@@ -374,6 +372,14 @@ public final class WindowStage {
     ///
     /// @param known all rows up to this time are added, and no others
     public void passComplete(PieceWorker worker, long known) throws IOException {
+        var buckets = layout.windows().buckets();
+        if (buckets.isPresent()) {
+            var open = OptionalLong.of(buckets.get().spans().of(known + 1));
+            if (open.equals(openBucket)) {
+                return; // it would copy all rows, and pass none
+            }
+            openBucket = open;
+        }
         var reach = new FrameReach(layout.windows());
         var collected = rows.values();
         int[] kept = new int[rows.count()];
@@ -406,8 +412,7 @@ public final class WindowStage {
         long before = sizeBytes();
         otherBytes = otherBytes * keptCount / Math.max(1, kept.length);
         rows.keep(Arrays.copyOf(kept, keptCount));
-        keptBytes = sizeBytes();
-        droppedBytes += before - keptBytes;
+        droppedBytes += before - sizeBytes();
     }
 
     /// Call this once, after the last run of all its partitions.
