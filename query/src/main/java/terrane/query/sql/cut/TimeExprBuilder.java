@@ -215,12 +215,16 @@ final class TimeExprBuilder {
     ///
     /// @param call has the length and the time
     RowExpr bucket(Expr call, ScanType type) {
-        var time = call.argument(1);
+        boolean isCut = call.argument(1).function().equals("__cut_nanos");
+        var time = isCut ? call.argument(1).argument(0) : call.argument(1);
         var found = new BucketFinder(relation, binder, values::sqlType).find(call);
         unless(
                 relation.stored(time).isPresent() && found.isPresent(),
                 "the scan does not compute " + call.function());
-        return values.type(time).convert(start(time, found.orElseThrow()), type);
+        var start = start(time, found.orElseThrow());
+        return isCut
+                ? ScanType.of(SqlType.MICROS).convert(Rounding.floor(start, 1_000), type)
+                : values.type(time).convert(start, type);
     }
 
     private RowExpr start(Expr time, TimeSpans spans) {
