@@ -46,6 +46,7 @@ class BucketPropertyTest {
             dev, @, first_value(n), last_value(msg ORDER BY ts), arg_max(n, ts), \
             first(v ORDER BY ts DESC) c FROM $ GROUP BY ALL HAVING c < 2
             count(*) FROM (SELECT DISTINCT dev, @ FROM $)
+            sum(a), count(b) FROM (SELECT mad(v) a, mad(n) FILTER (v > 99) b FROM $ GROUP BY dev, @)
             dev, @, median(n), quantile_disc(v, [0.2, 0.7]), approx_quantile(v, 0.5) \
             FILTER (n > 1) FROM $ GROUP BY 1, 2 \
             HAVING percentile_cont(0.9) WITHIN GROUP (ORDER BY v) > 245

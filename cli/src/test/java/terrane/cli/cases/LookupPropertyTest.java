@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.List;
 
@@ -99,6 +101,8 @@ class LookupPropertyTest {
                 totals.formatted("date_bin('7 minutes', ts) AS h")
                         + "|ON h = date_bin('7 minutes', a.ts)",
                 totals.formatted("ts AS h") + "|ON h = time_bucket('1 minute', a.ts)",
+                totals.formatted("host") + "|ON a.host = s.host AND a.v / 2 = s.w",
+                totals.formatted("host, part") + "|ON a.host = s.host AND a.n = s.k",
                 "(SELECT max(v) / 2 AS w, min(n) AS k FROM t)|ON true",
                 "(SELECT max(v) AS w, min(n) AS k FROM t WHERE n > 99)|ON true");
     }
@@ -279,9 +283,31 @@ class LookupPropertyTest {
         try (var session = open(cluster, "lookup_large", 3)) {
             String query =
                     "SELECT count(*), sum(v * w) FROM t JOIN (SELECT 'h' || i AS host, i AS w FROM"
-                            + " range(40000) r(i)) USING (host)";
-            assertThat(session.rowsSent(query)).isGreaterThan(500);
-            check(session, query);
+                            + " range(%d) r(i)) USING (host)";
+            // Four uses of a large lookup do not fit into a message.
+            String repeated =
+                    query.replace("sum(v * w)", "sum(v * w), max(v + w), max(v - w), min(n + w)");
+            assertThat(session.rowsSent(query.formatted(120_000))).isBetween(1L, 50L);
+            check(session, query.formatted(120_000));
+            for (String large : List.of(query.formatted(140_000), repeated.formatted(120_000))) {
+                assertThat(session.rowsSent(large)).as(large).isGreaterThan(500);
+                check(session, large);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 9})
+    void bucketsAreKeysInEachUnitOfTime(int digits, CaseCluster cluster) throws Exception {
+        try (var session = open(cluster, "lookup_units_" + digits, digits)) {
+            for (String bucket : List.of("date_trunc('hour', ts)", "date_bin('2 hours', ts)")) {
+                String query =
+                        ("SELECT count(*), sum(v - m) FROM t JOIN (SELECT %s AS b, max(n) AS m"
+                                        + " FROM t GROUP BY 1) ON b = %1$s WHERE v > m / 2")
+                                .formatted(bucket);
+                assertThat(session.rowsSent(query)).as(query).isBetween(1L, 200L);
+                check(session, query);
+            }
         }
     }
 

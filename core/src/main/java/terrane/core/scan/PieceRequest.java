@@ -8,6 +8,7 @@ import terrane.core.time.Spans;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// A request for the part of a statement that the scan of a region can compute:
@@ -113,6 +114,15 @@ public record PieceRequest(
 
     public boolean hasDraws() {
         return allParts().anyMatch(RowExpr.Draw.class::isInstance);
+    }
+
+    /// For each use of a lookup, how many entries it has.
+    public IntStream lookupSizes() {
+        return allParts()
+                .flatMapToInt(part ->
+                        part instanceof RowExpr.Lookup lookup
+                                ? IntStream.of(lookup.hashes().size())
+                                : IntStream.empty());
     }
 
     private Stream<RowExpr> allParts() {

@@ -1,5 +1,6 @@
 package terrane.frontend.read.pushdown;
 
+import terrane.core.HeapLimit;
 import terrane.core.TerraneException;
 import terrane.core.scan.LastRowPiece;
 import terrane.core.scan.PieceRequest;
@@ -9,6 +10,7 @@ import terrane.query.plan.CutSelect;
 import terrane.query.plan.PieceRefusal;
 
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
 
 /// Says when a piece is so large that the datanodes should run the statement in DuckDB instead. If
@@ -42,6 +44,15 @@ public record PieceLimits(long rowsMax, Set<Limit> limits, boolean takesPeriods)
     private static final int NARROWED_ROWS_MAX = 1 << 21;
 
     private static final int TAG_GROUPS_MAX = 1 << 15;
+
+    /// Of all uses of lookups in one request. They take 6 MiB of its message.
+    private static final int MESSAGE_ENTRIES_MAX = 3 << 17;
+
+    /// A lookup with so many entries goes to any number of regions.
+    private static final int SMALL_LOOKUP_MAX = 1 << 15;
+
+    /// Of all regions. A datanode needs about 100 bytes for each, and may have this process' heap.
+    private static final long LOOKUP_ENTRIES_MAX = HeapLimit.of(160L << 20, 8) / 100;
 
     /// @param hasOneReader whether one datanode has all regions
     /// @param hasOneMention whether the statement names one table once
@@ -118,6 +129,20 @@ public record PieceLimits(long rowsMax, Set<Limit> limits, boolean takesPeriods)
         var rows = request.rows();
         return request.withRows(
                 new ScanRequest(rows.columnIds(), rows.times(), rows.predicates(), limit));
+    }
+
+    /// @throws TerraneException.Rejected with code UNSUPPORTED if the lookups of some pieces take
+    ///   too much of a message, or of the heaps
+    static void checkLookups(List<CutSelect.Piece> pieces, int regionCount) {
+        var sizes =
+                pieces.stream()
+                        .flatMapToInt(piece -> piece.request().lookupSizes())
+                        .summaryStatistics();
+        if (sizes.getSum() > MESSAGE_ENTRIES_MAX
+                || (sizes.getMax() > SMALL_LOOKUP_MAX
+                        && sizes.getSum() * regionCount > LOOKUP_ENTRIES_MAX)) {
+            throw PieceRefusal.UNFIT_LOOKUP.exception(null);
+        }
     }
 
     /// @param rowCount that one region has sent so far

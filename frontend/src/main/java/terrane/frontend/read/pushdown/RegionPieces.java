@@ -64,6 +64,7 @@ public final class RegionPieces implements PieceSource.Parts {
                 waiting.computeIfAbsent(leader, _ -> new ArrayDeque<>()).add(i);
             }
         }
+        PieceLimits.checkLookups(pieces, waiting.size());
         this.chunks =
                 RegionStreams.open(client, List.copyOf(waiting.keySet()), OPEN_MAX, this::compute);
     }

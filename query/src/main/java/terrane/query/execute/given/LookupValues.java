@@ -17,7 +17,7 @@ import java.util.OptionalInt;
 /// Makes the expression of a [Meaning.Lookup].
 final class LookupValues {
     /// Each takes 16 bytes of a request for each use.
-    private static final int ENTRIES_MAX = 1 << 15;
+    private static final int ENTRIES_MAX = 1 << 17;
 
     /// Enough to find that there are too many.
     static final int ROWS_MAX = ENTRIES_MAX + 1;
