@@ -66,6 +66,12 @@ public final class OrdinaryQueries {
             search: SELECT hostname, greptime_timestamp, usage_user FROM %1$s WHERE \
               CAST(usage_user + usage_idle AS VARCHAR) ~ '^19[0-9]$' ORDER BY greptime_timestamp \
               DESC, hostname LIMIT 100
+            host-medians: SELECT hostname, median(usage_user) AS middle FROM %1$s GROUP BY \
+              hostname ORDER BY middle DESC, hostname LIMIT 10
+            host-peaks: SELECT count(*) FROM %1$s AS c WHERE usage_user = (SELECT max(usage_user) \
+              FROM %1$s WHERE hostname = c.hostname)
+            rare-rows: SELECT region, skewness(usage_idle) FROM %1$s WHERE usage_user + \
+              usage_system > 192 GROUP BY region ORDER BY region
             far-page: SELECT * FROM %1$s ORDER BY greptime_timestamp, hostname LIMIT 100 OFFSET \
               1000000
             sorted-page: SELECT * FROM %1$s ORDER BY usage_user DESC, greptime_timestamp, hostname \
