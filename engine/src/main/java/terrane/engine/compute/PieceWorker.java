@@ -6,6 +6,7 @@ import terrane.core.ErrorCode;
 import terrane.core.HeapLimit;
 import terrane.core.TerraneException;
 import terrane.core.rows.ColumnValues;
+import terrane.core.scan.LastRowPiece;
 import terrane.core.scan.PieceRequest;
 import terrane.core.scan.PieceRequest.Shape;
 import terrane.core.scan.RowExpr;
@@ -96,6 +97,9 @@ public final class PieceWorker {
 
     private long rowsRead;
 
+    /// Not if the frontend would then ask for last rows, which a region finds far faster.
+    private final boolean maySendEarly;
+
     /// Of the output after the last task.
     private double fullness;
 
@@ -130,6 +134,7 @@ public final class PieceWorker {
             Spill spill) {
         this.series = series;
         this.flatFilter = flatFilter;
+        this.maySendEarly = request.rows().limit() != LastRowPiece.FEW;
         var compiler = new ExprCompiler(series);
         this.onTags = all(request.filters().stream().filter(compiler::readsOnlyTags), compiler);
         var filters = request.filters().stream().filter(f -> !compiler.readsOnlyTags(f)).toList();
@@ -507,7 +512,8 @@ public final class PieceWorker {
         double growth = output.fullness() - fullness;
         fullness = output.fullness();
         return output.isDueToSend()
-                || (fullness + Math.max(GROWTH_MIN, 1.5 * growth) > 1
+                || (maySendEarly
+                        && fullness + Math.max(GROWTH_MIN, 1.5 * growth) > 1
                         && output.groupRowCount() <= rowsRead / SENT_ROW_COST);
     }
 
