@@ -144,9 +144,12 @@ final class WindowRewrite {
         finish(partitions.with(calls.functions()), true);
     }
 
-    /// Other aggregates of groups by tags take little room, however many their rows are.
+    /// Other aggregates of groups by tags take little room, however many their rows are. Batches
+    /// spread each partition over all regions.
     private boolean needsWholePartitions(WindowCalls calls, WindowPartitions partitions) {
+        var table = relation.scan().table();
         return scope.ability().hasBucketGroups()
+                && (!table.partitions().isByBatch() || table.regions().size() == 1)
                 && !partitions.tagIds().isEmpty()
                 && calls.functions().stream().anyMatch(each -> each.percentile().isPresent());
     }
