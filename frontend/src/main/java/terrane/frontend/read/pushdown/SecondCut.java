@@ -43,11 +43,18 @@ public record SecondCut(Cutter cutter) {
                 && hasBuckets(ScanAbility.BUCKET_LOOKUPS)) {
             return Optional.of(ScanAbility.BUCKET_LOOKUPS);
         }
-        if (tried == ScanAbility.BUCKET_LOOKUPS && refusal == UNFIT_LOOKUP) {
-            return Optional.of(ScanAbility.BUCKETS);
-        }
         if (tried == ScanAbility.LOOKUPS && isDivided(first)) {
             return Optional.of(ScanAbility.UNDIVIDED);
+        }
+        return tried.isFirstCut()
+                ? afterFirstCut(tried, first, refusal)
+                : afterLaterCut(tried, first, refusal);
+    }
+
+    private Optional<ScanAbility> afterLaterCut(
+            ScanAbility tried, CutSelect first, PieceRefusal refusal) throws InterruptedException {
+        if (tried == ScanAbility.BUCKET_LOOKUPS && refusal == UNFIT_LOOKUP) {
+            return Optional.of(ScanAbility.BUCKETS);
         }
         if (tried == ScanAbility.SORTED_GROUPS && refusal != MANY_ROWS) {
             return withoutGroups(cutter.cut(ScanAbility.UNDIVIDED).filter(CutSelect::hasWindows));
@@ -55,9 +62,11 @@ public record SecondCut(Cutter cutter) {
         if (tried.hasBucketGroups() && refusal == MANY_GROUPS && first.pieces().size() > 1) {
             return withoutGroups(cutter.cut(ScanAbility.UNDIVIDED));
         }
-        if (!tried.isFirstCut()) {
-            return Optional.of(ScanAbility.BASIC).filter(_ -> tried == ScanAbility.TOTALS);
-        }
+        return Optional.of(ScanAbility.BASIC).filter(_ -> tried == ScanAbility.TOTALS);
+    }
+
+    private Optional<ScanAbility> afterFirstCut(
+            ScanAbility tried, CutSelect first, PieceRefusal refusal) throws InterruptedException {
         if (refusal == UNFIT_LOOKUP) {
             return Optional.of(ScanAbility.TEXTS);
         }
