@@ -18,8 +18,8 @@ import java.util.stream.Stream;
 /// @param filters all must hold too
 /// @param windows are computed over all rows of these times and conditions, before the filters
 /// @param mayBeCutAgain asks a region to refuse with [WindowBuckets#MANY] if the groups are many
-///   and small, or with [#MANY_ROWS] if the filters leave a large part of many rows. It need not.
-///   From format level 17 on
+///   and small, or are by many values of tags and not by time; or with [#MANY_ROWS] if the filters
+///   leave a large part of many rows. It need not. From format level 17 on
 public record PieceRequest(
         ScanRequest rows,
         List<RowExpr> filters,
@@ -52,7 +52,11 @@ public record PieceRequest(
 
     /// See [#mayBeCutAgain].
     public PieceRequest refusable() {
-        return new PieceRequest(rows, filters, shape, windows, true);
+        return refusable(true);
+    }
+
+    public PieceRequest refusable(boolean isSo) {
+        return new PieceRequest(rows, filters, shape, windows, isSo);
     }
 
     public PieceRequest withRows(ScanRequest others) {

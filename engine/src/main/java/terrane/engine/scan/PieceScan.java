@@ -653,7 +653,7 @@ final class PieceScan {
     ///
     /// @param taskCount that this thread has done
     private void checkGroups(PieceWorker worker, int taskCount) throws IOException {
-        if (!request.mayBeCutAgain() || isFlat || SeriesFilter.hasLabels(region.schema())) {
+        if (!request.mayBeCutAgain() || isFlat) {
             return;
         }
         var buckets =
@@ -667,7 +667,10 @@ final class PieceScan {
                         rowCount / tasks.size() * taskCount,
                         worker.groupCount(),
                         worker.seriesGroupCount());
-        if (buckets.hasSmallGroups(done) && buckets.prefersBuckets(done, typicalSeries())) {
+        if (buckets.prefersClasses(done, request.hasRanks() || request.hasSketches())
+                || (!SeriesFilter.hasLabels(region.schema())
+                        && buckets.hasSmallGroups(done)
+                        && buckets.prefersBuckets(done, typicalSeries()))) {
             throw TerraneException.rejected(ErrorCode.UNSUPPORTED, WindowBuckets.MANY);
         }
     }

@@ -36,10 +36,23 @@ public record BucketChoice(TableSchema schema, List<Column> tags, long rowCount,
 
     private static final int RANKED_GROUP_ROWS_MAX = 1 << 12;
 
+    private static final int CLASS_VALUES_MIN = 1 << 6;
+
     /// What a thread has done so far.
     ///
     /// @param tagGroupCount how many values of the tags its groups have
     public record Progress(long rowCount, int groupCount, int tagGroupCount) {}
+
+    /// Whether groups that are not by time are by so many values of tags that classes of these
+    /// would be faster.
+    ///
+    /// @param hasStates whether a group has percentiles or sketches
+    public boolean prefersClasses(Progress done, boolean hasStates) {
+        return tags.isEmpty()
+                && done.tagGroupCount() > CLASS_VALUES_MIN
+                && done.groupCount() > (hasStates ? RANKED_GROUPS_MIN : GROUPS_MIN)
+                && done.rowCount() <= rowCount / PARTS_MIN;
+    }
 
     /// As [#prefersBuckets], if no other series will come to these groups.
     public boolean hasSmallGroups(Progress done) {

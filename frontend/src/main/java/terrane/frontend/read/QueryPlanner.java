@@ -555,9 +555,14 @@ public final class QueryPlanner {
                         : PieceLimits.of(cut.get(), readerCount <= 1, select.hasOneMention());
         boolean takesPeriods =
                 cut.get().takesPeriods() && cache.level().hasIfAvailable(FormatLevel.PERIODS);
+        boolean mayRefuse = ability.isFirstCut() && ability != ScanAbility.CLASSES;
         limits =
-                limits.with(Limit.LAST_ROWS, ability.isFirstCut() && !cut.get().hasNearestRows())
-                        .with(Limit.BUCKETS, ability.isFirstCut() && mayHaveBuckets(cut.get()))
+                limits.with(Limit.LAST_ROWS, mayRefuse && !cut.get().hasNearestRows())
+                        .with(Limit.BUCKETS, mayRefuse && mayHaveBuckets(cut.get()))
+                        .with(
+                                Limit.CLASSES,
+                                cut.get().mayHaveClasses()
+                                        && cache.level().hasIfAvailable(FormatLevel.PERIODS))
                         .with(
                                 Limit.ROW_SHARE,
                                 readerCount <= PieceLimits.ROW_SHARE_READERS_MAX
@@ -575,7 +580,10 @@ public final class QueryPlanner {
 
     private ParsedQuery<CutSelect> cut(AnalyzedSelect select, ScanAbility ability)
             throws InterruptedException {
-        var cut = planner.cut(select, ability);
+        boolean lacksClasses =
+                ability == ScanAbility.CLASSES
+                        && !cache.level().hasIfAvailable(FormatLevel.PERIODS);
+        var cut = planner.cut(select, lacksClasses ? ScanAbility.LOOKUPS : ability);
         if (cut.query().filter(CutSelect::needsSortingLevel).isPresent()
                 && !cache.level().hasIfAvailable(FormatLevel.SORTED_WINDOWS)) {
             cut = planner.cut(select, ScanAbility.TOTALS);

@@ -123,6 +123,11 @@ public record CutSelect(
         return meanings().anyMatch(Meaning.Lookup.class::isInstance);
     }
 
+    /// Whether another cut may find [Meaning.Classes].
+    public boolean mayHaveClasses() {
+        return pieces.stream().anyMatch(piece -> piece.request().mayBeCutAgain());
+    }
+
     public boolean hasJoinByTime() {
         return meanings().anyMatch(Meaning::isOfTimes);
     }
@@ -349,7 +354,8 @@ public record CutSelect(
             return switch (this) {
                 case Scalar _, Lookup _ -> false;
                 case Values values -> !values.isNeeded();
-                case LabelValues _, Numbers _, Times _, Cells _, Nearest _, Period _ -> true;
+                case LabelValues _, Numbers _, Times _, Cells _, Nearest _, Period _, Classes _ ->
+                        true;
             };
         }
 
@@ -371,6 +377,15 @@ public record CutSelect(
             /// @param scale as that of a [Scalar]; empty for a text
             public record Key(RowExpr own, OptionalInt scale) {}
         }
+
+        /// A lookup that may stand for some keys of a piece's groups. Each row has the keys of a
+        /// [Lookup], and the name of their class. The request is right without it too.
+        ///
+        /// @param tags those keys. One is spared only if all classes that name it are used
+        /// @param isListed whether the query reads the table itself, so that a series without a
+        ///   class is newer, and must be left out
+        record Classes(List<Lookup.Key> keys, List<RowExpr> tags, boolean isListed)
+                implements Meaning {}
 
         /// The filter that a column has one of the values.
         ///
@@ -419,6 +434,7 @@ public record CutSelect(
             List<Lookup.Key> keys =
                     switch (this) {
                         case Lookup lookup -> lookup.keys();
+                        case Classes classes -> classes.keys();
                         case Times times -> times.keys();
                         case Nearest nearest -> nearest.keys();
                         case Period period -> period.keys();

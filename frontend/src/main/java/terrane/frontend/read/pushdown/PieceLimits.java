@@ -30,6 +30,8 @@ public record PieceLimits(long rowsMax, Set<Limit> limits, boolean takesPeriods)
         LAST_ROWS,
         /// See [PieceRequest#mayBeCutAgain].
         BUCKETS,
+        /// The same for the pieces that say so; see [CutSelect#mayHaveClasses].
+        CLASSES,
         /// The same for filtered rows: regions know which part of their rows these are.
         ROW_SHARE
     }
@@ -88,10 +90,12 @@ public record PieceLimits(long rowsMax, Set<Limit> limits, boolean takesPeriods)
     /// What a region is asked.
     PieceRequest apply(CutSelect.Piece piece) {
         var request =
-                (limits.contains(Limit.BUCKETS) && mayRefuse(piece))
-                                || isLeftToRegions(piece.request())
-                        ? piece.request().refusable()
-                        : piece.request();
+                piece.request()
+                        .refusable(
+                                (limits.contains(Limit.BUCKETS) && mayRefuse(piece))
+                                        || (limits.contains(Limit.CLASSES)
+                                                && piece.request().mayBeCutAgain())
+                                        || isLeftToRegions(piece.request()));
         if (limits.contains(Limit.LAST_ROWS)
                 && request.windows().isEmpty()
                 && LastRowPiece.of(request, piece.table().schema()).isPresent()) {
@@ -113,13 +117,13 @@ public record PieceLimits(long rowsMax, Set<Limit> limits, boolean takesPeriods)
     /// Regions refuse percentiles long before they must, so only if buckets will do.
     private static boolean mayRefuse(CutSelect.Piece piece) {
         var request = piece.request();
-        if (!request.hasGroups() || request.hasPeriodGroups()) {
+        var schema = piece.table().schema();
+        if (request.bucketTags(schema).isEmpty() || request.hasPeriodGroups()) {
             return false;
         }
         if (!request.hasRanks()) {
             return true;
         }
-        var schema = piece.table().schema();
         return piece.table().keepsTogether(request.bucketTags(schema)::contains)
                 && schema.fields().stream()
                         .noneMatch(field -> request.rows().columnIds().contains(field.id()));

@@ -18,8 +18,8 @@ import terrane.query.sql.cut.relation.ScanAbility;
 import java.util.Optional;
 import java.util.Set;
 
-/// Says how to cut pieces that were too large: undivided, without lookups, above their last rows or
-/// groups, without groups below a join, or with their windows in another way.
+/// Says how to cut pieces that were too large: by classes, undivided, without lookups, above their
+/// last rows or groups, without groups below a join, or with their windows in another way.
 public record SecondCut(Cutter cutter) {
     /// The failures that [ScanAbility#SORTED_GROUPS] may avoid.
     private static final Set<PieceRefusal> AVOIDED_BY_SORTING =
@@ -37,13 +37,25 @@ public record SecondCut(Cutter cutter) {
             return Optional.empty();
         }
         var refusal = PieceRefusal.of(e);
+        boolean hasManyGroups =
+                refusal == MANY_GROUPS
+                        || refusal == MANY_BUCKETS
+                        || (refusal == OTHER && first.hasRanks());
         if (tried.isFirstCut()
                 && first.hasRanks()
-                && (refusal == MANY_GROUPS || refusal == MANY_BUCKETS || refusal == OTHER)
+                && hasManyGroups
                 && hasBuckets(ScanAbility.BUCKET_LOOKUPS)) {
             return Optional.of(ScanAbility.BUCKET_LOOKUPS);
         }
-        if (tried == ScanAbility.LOOKUPS && isDivided(first)) {
+        if (tried == ScanAbility.LOOKUPS
+                // A list of the values of a tag counts as last rows.
+                && (hasManyGroups || refusal == MANY_LAST_ROWS)
+                && first.mayHaveClasses()
+                && !(first.mayHaveBuckets() && hasBuckets(ScanAbility.BUCKETS))
+                && cutter.cut(ScanAbility.CLASSES).isPresent()) {
+            return Optional.of(ScanAbility.CLASSES);
+        }
+        if (tried.dividesAggregates() && isDivided(cutter.cut(ScanAbility.LOOKUPS).orElse(first))) {
             return Optional.of(ScanAbility.UNDIVIDED);
         }
         return tried.isFirstCut()

@@ -13,6 +13,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.function.ToLongFunction;
 
 /// Makes the expression of a [Meaning.Lookup].
 final class LookupValues {
@@ -27,7 +28,17 @@ final class LookupValues {
     /// @param rows are distinct
     /// @param earlier the constants before this one, which its keys may use
     /// @throws TerraneException.Rejected with [PieceRefusal#UNFIT_LOOKUP]
-    static RowExpr read(ResultSet rows, Meaning.Lookup meaning, List<RowExpr> earlier)
+    static RowExpr.Lookup read(ResultSet rows, Meaning.Lookup meaning, List<RowExpr> earlier)
+            throws SQLException {
+        return read(rows, meaning, earlier, value -> bits(value, meaning.scale()));
+    }
+
+    /// @param bitsOf the text of a value
+    static RowExpr.Lookup read(
+            ResultSet rows,
+            Meaning.Lookup meaning,
+            List<RowExpr> earlier,
+            ToLongFunction<String> bitsOf)
             throws SQLException {
         var seen = new KeyNumbers();
         var hashes = new ArrayList<Long>();
@@ -42,7 +53,7 @@ final class LookupValues {
                 String value = rows.getString(meaning.keys().size() + 1);
                 if (value != null) {
                     hashes.add(hash);
-                    values.add(bits(value, meaning.scale()));
+                    values.add(bitsOf.applyAsLong(value));
                 }
             }
         } catch (ArithmeticException e) { // a number has more than 64 bits

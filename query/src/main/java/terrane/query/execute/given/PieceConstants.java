@@ -36,6 +36,7 @@ public final class PieceConstants {
     private final List<RowExpr> values = new ArrayList<>();
 
     private final List<Predicate> forIndex = new ArrayList<>();
+    private final ClassKeys classes = new ClassKeys();
     private Optional<NearestRequests> nearest = Optional.empty();
 
     /// @param mayHavePeriods see [terrane.core.FormatLevel#PERIODS]
@@ -55,9 +56,12 @@ public final class PieceConstants {
                 values.add(value(given.query().sql(), given.meaning()));
             } else {
                 values.add(given.meaning() instanceof Meaning.Period ? eachTime() : TRUE);
+                if (given.meaning() instanceof Meaning.Classes meaning) {
+                    classes.leaveOut(meaning);
+                }
             }
         }
-        var request = piece.request().with(values, time.id());
+        var request = classes.apply(piece.request().with(values, time.id()));
         var rows = request.rows();
         var filters = request.filters().stream().filter(each -> !each.equals(TRUE)).toList();
         var times = filters.contains(FALSE) ? NO_TIMES : rows.times();
@@ -88,6 +92,10 @@ public final class PieceConstants {
                     queries.run(
                             first(sql, LookupValues.ROWS_MAX),
                             rows -> LookupValues.read(rows, lookup, values));
+            case Meaning.Classes wanted ->
+                    queries.run(
+                            first(sql, LookupValues.ROWS_MAX),
+                            rows -> classes.read(rows, wanted, values) ? TRUE : FALSE);
             case Meaning.LabelValues labels -> {
                 var listed = listed(sql);
                 listed.predicate(labels).ifPresent(forIndex::add);

@@ -18,6 +18,7 @@ import terrane.query.sql.cut.time.TimeGrain;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.Expr.Kind;
 
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -38,6 +39,7 @@ final class GroupKeys {
     private final BucketFinder buckets;
     private final Set<RowExpr> keys = new LinkedHashSet<>();
     private final Set<Integer> columnIds = new TreeSet<>();
+    private final List<Expr> results = new ArrayList<>();
     private Optional<TimeGrain> grain = Optional.empty();
     private boolean readsOthers;
 
@@ -51,10 +53,21 @@ final class GroupKeys {
 
     /// Gives a resolved expression one value in each group.
     void require(Expr expression) {
+        requireCondition(expression);
+        results.add(expression);
+    }
+
+    /// The same for a condition or a column of USING, which is not among the [#results].
+    void requireCondition(Expr expression) {
         scope.checkPure(expression);
         relation.storedIn(expression).forEach(column -> columnIds.add(column.id()));
         readsOthers |= relation.hasForeignName(expression);
         divide(expression);
+    }
+
+    /// All that was required.
+    List<Expr> results() {
+        return results;
     }
 
     /// Whether an expression has a name of another relation.
@@ -167,7 +180,7 @@ final class GroupKeys {
         return List.copyOf(columnIds);
     }
 
-    PieceRequest.Shape shape(List<PieceRequest.Partial> partials) {
+    PieceRequest.Shape.Grouped shape(List<PieceRequest.Partial> partials) {
         return new PieceRequest.Shape.Grouped(List.copyOf(keys), spans(), partials);
     }
 

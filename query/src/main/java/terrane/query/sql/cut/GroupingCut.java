@@ -2,6 +2,7 @@ package terrane.query.sql.cut;
 
 import static terrane.query.plan.OtherQueryException.unless;
 
+import terrane.core.scan.PieceRequest;
 import terrane.core.scan.RowExpr.Operation;
 import terrane.core.table.Column;
 import terrane.query.plan.CutSelect;
@@ -84,6 +85,11 @@ final class GroupingCut {
         var relation = source.relation();
         var filter = new ScanFilter(relation, source.conditions(), scope, builder);
         filter.takeDraw(source);
+        // The query that lists such values has DISTINCT, and must keep its condition.
+        if (scope.ability() == ScanAbility.CLASSES
+                && Trees.isAggregating(select, scope.functions())) {
+            filter.takeTagSubqueries();
+        }
         var joinKeys = source.joinKeys(scope);
         unless(
                 scope.ability() != ScanAbility.UNGROUPED
@@ -94,15 +100,15 @@ final class GroupingCut {
                 scope.ability() != ScanAbility.UNGROUPED
                         || scope.windowed(relation.scan()).isEmpty(),
                 "its windows make too many groups");
-        filter.othersBeside(select.from()).forEach(keys::require);
+        filter.othersBeside(select.from()).forEach(keys::requireCondition);
         if (Trees.isAggregating(select, scope.functions())) {
             cutGroups();
         } else {
             cutDistinct();
         }
         if (!joinInScan(filter)) {
-            filter.others().forEach(keys::require);
-            joinKeys.forEach(keys::require);
+            filter.others().forEach(keys::requireCondition);
+            joinKeys.forEach(keys::requireCondition);
         }
         // With a group for each value of the tags, listing these values first would gain little.
         if (!keys.areTags()) {
@@ -116,9 +122,7 @@ final class GroupingCut {
         return new Cut(
                 relation.scan(),
                 relation.mention(),
-                filter.request(
-                        RowsCut.atLeastOne(keys.columnIds(), relation.scan()),
-                        keys.shape(aggregates.partials())),
+                request(filter),
                 aggregates.types(),
                 builder.lateConstants(),
                 changes,
@@ -126,6 +130,23 @@ final class GroupingCut {
                         .map(reason -> "DuckDB tests a condition for each group: " + reason)
                         .orElse("the frontend combines its groups"),
                 Optional.empty());
+    }
+
+    /// Classes cost a query, so they wait until a region has found the groups too many.
+    private PieceRequest request(ScanFilter filter) {
+        var shape = keys.shape(aggregates.partials());
+        var columnIds = RowsCut.atLeastOne(keys.columnIds(), source.relation().scan());
+        var request = filter.request(columnIds, shape);
+        if (keys.areTags() && !request.hasRanks() && !request.hasSketches()) {
+            return request;
+        }
+        var classes = new TagClasses(source, scope, builder, filter, keys.results());
+        if (scope.ability() == ScanAbility.CLASSES) {
+            classes.add(shape.keys());
+        }
+        return scope.ability() == ScanAbility.LOOKUPS && classes.mayHelp(shape.keys())
+                ? request.refusable()
+                : request;
     }
 
     /// @param resolved a condition, or a column of USING

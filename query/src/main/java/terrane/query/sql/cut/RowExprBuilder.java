@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /// Turns resolved expressions into [RowExpr]s with the same values. It knows a closed list of
@@ -120,6 +121,10 @@ final class RowExprBuilder {
         var found = lookedUp(expression);
         if (found.isPresent()) {
             return found.get().type();
+        }
+        var ofPartner = lookups.flatMap(all -> all.typeOfName(expression));
+        if (ofPartner.isPresent()) {
+            return ofPartner.get();
         }
         var known = types.get(expression.node());
         if (known == null) {
@@ -276,7 +281,17 @@ final class RowExprBuilder {
                 partner, partner.keys().stream().map(this::lookupKey).toList(), value, type);
     }
 
-    private ScanConstants.Key lookupKey(LookupPartner.Key key) {
+    /// See [ScanConstants#classes].
+    void classes(
+            List<LookupPartner.Key> keys,
+            Function<List<Expr>, QueryNode> rows,
+            Expr value,
+            List<RowExpr> tags,
+            boolean isListed) {
+        constants.classes(keys.stream().map(this::lookupKey).toList(), rows, value, tags, isListed);
+    }
+
+    ScanConstants.Key lookupKey(LookupPartner.Key key) {
         var own = key.own();
         if (key.type().equals(SqlType.TEXT)) {
             var text =

@@ -64,7 +64,7 @@ final class RowsCut {
         filter.narrowTags();
         var reasons = new ArrayList<>(noGroups.or(filter::reason).stream().toList());
         boolean mayHaveTop = noGroups.isEmpty() || isDistinctOn();
-        var ofAggregates = FirstAggregates.of(select, scope).filter(_ -> !source.isJoined());
+        var ofAggregates = FirstAggregates.of(select, scope).filter(_ -> !source.isFilled());
         var top =
                 mayHaveTop
                         ? builder.attempt(() -> top(filter.others()), reasons::add)
@@ -119,10 +119,7 @@ final class RowsCut {
     private Shape top(List<Expr> conditions) {
         unless(!source.isFilled(), "an outer join needs its rows");
         var window = RowNumbers.onlyWindow(select);
-        if (window.isPresent() || isDistinctOn()) {
-            unless(!source.isJoined(), "a join needs its rows");
-            unless(conditions.stream().allMatch(this::mayPartition), "DuckDB tests a condition");
-        }
+        var dividing = window.isPresent() || isDistinctOn() ? dividing(conditions) : conditions;
         Trees.results(select).stream()
                 .filter(each -> !each.isPlainStar())
                 .flatMap(Trees::parts)
@@ -138,7 +135,7 @@ final class RowsCut {
                                         source.mayAggregateRows(part.node(), scope.functions())),
                 "a subquery may aggregate its rows");
         if (window.isPresent()) {
-            return numbered(window.get(), conditions);
+            return numbered(window.get(), dividing);
         }
         unless(!select.node().has("qualify"), "QUALIFY needs all rows");
         var orders =
@@ -151,7 +148,7 @@ final class RowsCut {
                             .orElseThrow()
                             .path("distinct_on_targets");
             var groups = targets.valueStream().map(each -> named(Expr.of(each))).toList();
-            return ofGroups(finer(groups, conditions), keys(orders, valueOf, groups), 1, Ties.ANY);
+            return ofGroups(finer(groups, dividing), keys(orders, valueOf, groups), 1, Ties.ANY);
         }
         var all = orders.toList();
         var ofTags = all.stream().map(valueOf).filter(this::isFunctionOfTags).toList();
@@ -172,7 +169,7 @@ final class RowsCut {
     }
 
     private Shape top(FirstAggregates aggregates, List<Expr> conditions) {
-        unless(conditions.stream().allMatch(this::mayPartition), "DuckDB tests a condition");
+        var dividing = dividing(conditions);
         var groups = aggregates.groups().stream().map(source::resolve).toList();
         var keys =
                 aggregates.orders().stream()
@@ -182,7 +179,25 @@ final class RowsCut {
                                         order.isDescending(),
                                         order.hasNullsFirst()))
                         .toList();
-        return ofGroups(finer(groups, conditions), keys, aggregates.count(), Ties.ANY);
+        return ofGroups(finer(groups, dividing), keys, aggregates.count(), Ties.ANY);
+    }
+
+    /// What must divide partitions further. The rows that agree in the tags of a join have the same
+    /// partners, so they stay together in any partition by these.
+    private List<Expr> dividing(List<Expr> conditions) {
+        var joinKeys = source.isJoined() ? source.joinKeys(scope) : List.<Expr>of();
+        unless(joinKeys.stream().allMatch(this::readsOnlyTags), "a join needs its rows");
+        unless(
+                conditions.stream()
+                        .allMatch(each ->
+                                (source.isJoined() && readsOnlyTags(each)) || mayPartition(each)),
+                "DuckDB tests a condition");
+        return Stream.concat(conditions.stream(), joinKeys.stream()).toList();
+    }
+
+    private boolean readsOnlyTags(Expr resolved) {
+        return source.relation().storedIn(resolved).stream()
+                .allMatch(column -> column.semantic() == Column.Semantic.TAG);
     }
 
     /// Whether a condition has one result for long spans of each series.
@@ -251,9 +266,7 @@ final class RowsCut {
                         : Stream.concat(conditions.stream(), source.joinKeys(scope).stream())
                                 .toList();
         unless(
-                all.stream()
-                        .flatMap(each -> source.relation().storedIn(each).stream())
-                        .allMatch(column -> column.semantic() == Column.Semantic.TAG),
+                all.stream().allMatch(this::readsOnlyTags),
                 "DuckDB tests a condition on its fields or times");
         return all;
     }
@@ -337,9 +350,17 @@ final class RowsCut {
         unless(
                 item.isPresent()
                         || !source.isJoined()
+                        || isOfOthers(written)
                         || Trees.parts(written).noneMatch(this::mayBeJoined),
                 "it sorts by a name that may be of another relation");
         return source.resolve(item.orElse(written));
+    }
+
+    /// Whether it is a name that can only mean a column of another relation.
+    private boolean isOfOthers(Expr name) {
+        return name.is(Kind.COLUMN_REF)
+                && source.relation().column(name).isEmpty()
+                && select.items().stream().noneMatch(item -> item.has(Kind.STAR));
     }
 
     /// Whether a name may mean a selected column of another relation.

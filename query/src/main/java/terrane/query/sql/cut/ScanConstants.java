@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Function;
 
 /// Turns the constants of one piece into values. Those of the clock or of a subquery become
 /// [RowExpr.Given], and are computed when the statement runs.
@@ -40,7 +41,8 @@ final class ScanConstants {
         }
 
         boolean isLookup() {
-            return meaning instanceof Meaning.Lookup;
+            return meaning instanceof Meaning.Lookup
+                    || (meaning instanceof Meaning.Classes classes && !classes.isListed());
         }
     }
 
@@ -119,6 +121,23 @@ final class ScanConstants {
                 new Late(partner.query(items), new Meaning.Lookup(own(keys), type.countedScale())));
     }
 
+    /// Keys with one value are of one class; see [Meaning.Classes].
+    ///
+    /// @param rows selects some items from the rows with the keys
+    /// @param value of the group of rows with one key
+    void classes(
+            List<Key> keys,
+            Function<List<Expr>, QueryNode> rows,
+            Expr value,
+            List<RowExpr> tags,
+            boolean isListed) {
+        var items = items(keys);
+        items.add(inTemplate("sha256(CAST(__value AS VARCHAR))", value));
+        var query = rows.apply(items);
+        Trees.groupBy(query, keys.stream().map(Key::other).toList());
+        late.add(new Late(query, new Meaning.Classes(own(keys), tags, isListed)));
+    }
+
     /// The period of each row among the times that a partner has for its keys.
     RowExpr period(JoinPeriods periods, List<Key> keys) {
         var items = items(keys);
@@ -163,8 +182,12 @@ final class ScanConstants {
         return new RowExpr.Given(late.indexOf(query));
     }
 
-    /// @param sql has [#VALUE] in the place of the value
     private Expr inTemplate(String sql, Expr value) {
+        return inTemplate(sql, value, scope);
+    }
+
+    /// @param sql has [#VALUE] in the place of the value
+    static Expr inTemplate(String sql, Expr value, CutScope scope) {
         var template = scope.binder().parse(sql);
         Trees.parts(template)
                 .filter(part -> part.is(Kind.COLUMN_REF))

@@ -17,6 +17,8 @@ import terrane.query.sql.cut.relation.LabelReads;
 import terrane.query.sql.cut.relation.Trees;
 import terrane.query.sql.cut.relation.WindowedScan;
 import terrane.query.sql.cut.sample.RandomRows;
+import terrane.query.sql.cut.tag.TagCondition;
+import terrane.query.sql.cut.tag.TagInSubquery;
 import terrane.query.sql.cut.time.CellCondition;
 import terrane.query.sql.narrow.TimeBounds;
 import terrane.query.sql.tree.Expr;
@@ -26,6 +28,7 @@ import terrane.query.sql.tree.RelationNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /// The conditions of a SELECT and of the subqueries below it: those that the scan computes, and the
@@ -194,8 +197,23 @@ final class ScanFilter {
 
     /// Takes the conditions on one tag from DuckDB's rest, and has their values listed first.
     void takeTagValues() {
+        takeAll(this::tagValues);
+    }
+
+    /// The same only for those with subqueries, which no [TagClasses] can decide.
+    void takeTagSubqueries() {
+        takeAll(resolved ->
+                TagCondition.withSubqueries(resolved, relation, scope)
+                        .filter(found -> found.isExact() && resolved.has(Expr.Kind.SUBQUERY))
+                        .map(found ->
+                                tagValues(resolved)
+                                        .orElseGet(() ->
+                                                passing(found, found.tags().getFirst(), true))));
+    }
+
+    private void takeAll(Function<Expr, Optional<RowExpr>> filterOf) {
         for (var other : List.copyOf(others)) {
-            var filter = tagValues(other.condition().resolved());
+            var filter = filterOf.apply(other.condition().resolved());
             if (filter.isPresent()) {
                 take(other.condition(), filter.get());
                 remove(other);
@@ -248,12 +266,21 @@ final class ScanFilter {
 
     /// As [#others], without those of a join.
     List<Expr> othersBeside(RelationNode join) {
-        var own = join.conditions().stream().flatMap(Trees::conjuncts).toList();
+        return othersWithout(join.conditions().stream().flatMap(Trees::conjuncts).toList());
+    }
+
+    /// As [#others], without some as they are written.
+    List<Expr> othersWithout(List<Expr> written) {
         return others.stream()
                 .map(Other::condition)
-                .filter(each -> own.stream().noneMatch(each.written()::isAt))
+                .filter(each -> written.stream().noneMatch(each.written()::isAt))
                 .map(FlatRelation.Condition::resolved)
                 .toList();
+    }
+
+    /// A query over at least the series that the scan reads.
+    QueryNode series(List<Expr> items) {
+        return TagCondition.select(items, relation, scope.windowed(relation.scan()), ofSeries);
     }
 
     void add(RowExpr filter) {

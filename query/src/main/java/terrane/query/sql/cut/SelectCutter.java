@@ -252,7 +252,7 @@ public final class SelectCutter {
         UnionGroups.apply(select, scans, scope);
         UnusedColumns.remove(select, scans, binder);
         order.passLimit();
-        if (ability == ScanAbility.LOOKUPS && !parts.narrows(select.from())) {
+        if (ability.dividesAggregates() && !parts.narrows(select.from())) {
             spareMentions -= AggregateBranches.divide(select, scans, scope, spareMentions);
         }
     }

@@ -20,6 +20,7 @@ import terrane.query.sql.cut.relation.ScanAbility;
 import terrane.query.sql.cut.relation.Trees;
 import terrane.query.sql.cut.relation.WindowedScan;
 import terrane.query.sql.cut.subquery.LastRowPattern;
+import terrane.query.sql.cut.tag.TagCondition;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.QueryNode;
 import terrane.query.sql.tree.RelationNode;

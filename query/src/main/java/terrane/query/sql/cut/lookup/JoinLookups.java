@@ -101,6 +101,13 @@ public final class JoinLookups {
                 new Found(partner(place).orElseThrow(), name, type(place, name).orElseThrow()));
     }
 
+    /// @return empty unless a resolved part is a column of one other relation
+    public Optional<SqlType> typeOfName(Expr part) {
+        return Optional.of(part)
+                .filter(name -> Trees.isName(name) && table.stored(name).isEmpty())
+                .flatMap(name -> place(name).flatMap(place -> type(place, name)));
+    }
+
     private Stream<Expr> foreignNames(Expr resolved) {
         return Trees.parts(resolved)
                 .filter(part -> Trees.isName(part) && table.stored(part).isEmpty());
@@ -206,10 +213,7 @@ public final class JoinLookups {
 
     private Optional<LookupPartner> findPartner(int place) {
         var other = others.get(place);
-        var joins =
-                JoinTree.above(leaf, select.from()).stream()
-                        .filter(join -> pairs(join, other.node()))
-                        .toList();
+        var joins = pairingJoins(place);
         var found = keys(place, joins);
         var keys = found.stream().flatMap(Optional::stream).toList();
         // Behind an outer join, any other condition decides whether the values are null.
@@ -226,6 +230,60 @@ public final class JoinLookups {
                 .filter(_ -> isExact && !hasRangesOfTime && isLikelyUnique(other, keys))
                 // Otherwise a name may mean a column of the query around it.
                 .filter(_ -> scope.typeAlone(uncut).isPresent());
+    }
+
+    /// The relations that are joined by tags alone.
+    public List<TagPartner> tagPartners() {
+        return IntStream.range(0, others.size())
+                .mapToObj(place ->
+                        partner(place)
+                                .or(() -> antiPartner(place))
+                                .filter(this::hasKeysOfTags)
+                                .flatMap(partner -> TagPartner.of(select, this, place, partner)))
+                .flatMap(Optional::stream)
+                .toList();
+    }
+
+    /// Its rows with equal keys decide which rows of the table are left.
+    private Optional<LookupPartner> antiPartner(int place) {
+        var joins = antiJoins(place);
+        var keys = keys(place, joins).stream().flatMap(Optional::stream).toList();
+        return Optional.of(new LookupPartner(others.get(place).node(), keys))
+                .filter(_ -> !joins.isEmpty() && others.get(place).isEarlier())
+                .filter(_ -> scope.typeAlone(uncut).isPresent());
+    }
+
+    private List<RelationNode> antiJoins(int place) {
+        return JoinTree.above(leaf, select.from()).stream()
+                .filter(join -> JoinTree.plainType(join).equals("ANTI"))
+                .filter(join -> others.get(place).node().isAt(join.right()))
+                .toList();
+    }
+
+    /// Those whose equalities may be keys of a relation.
+    List<RelationNode> joinsWith(int place) {
+        return Stream.concat(pairingJoins(place).stream(), antiJoins(place).stream()).toList();
+    }
+
+    private boolean hasKeysOfTags(LookupPartner partner) {
+        return !partner.keys().isEmpty()
+                && partner.keys().stream()
+                        .flatMap(key -> table.storedIn(key.own()).stream())
+                        .allMatch(column -> column.semantic() == Column.Semantic.TAG);
+    }
+
+    boolean isKey(int place, Expr written) {
+        return table.resolveColumns(written).flatMap(each -> key(each, place)).isPresent();
+    }
+
+    boolean isKeyOfUsing(int place, String name) {
+        return keyOfUsing(name, place).isPresent();
+    }
+
+    private List<RelationNode> pairingJoins(int place) {
+        return JoinTree.above(leaf, select.from()).stream()
+                .filter(join -> pairs(join, others.get(place).node()))
+                .toList();
     }
 
     /// Whether the condition of a join above the table holds for each row of the other relation

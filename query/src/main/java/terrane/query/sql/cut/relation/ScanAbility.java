@@ -15,7 +15,11 @@ public enum ScanAbility {
     /// Values of joined relations, and windows that sort. A statement is first cut with these.
     LOOKUPS,
 
-    /// The same, but the aggregates of a SELECT share one piece. Tried if their own pieces fail.
+    /// The same, with classes of values in the places of tags. Tried once groups were too many.
+    CLASSES,
+
+    /// As [#LOOKUPS], but the aggregates of a SELECT share one piece. Tried if their own pieces
+    /// fail.
     UNDIVIDED,
 
     /// What stands above the last rows of many partitions. Tried once a piece has had too many.
@@ -42,12 +46,16 @@ public enum ScanAbility {
     /// Whether a scan may look up the values of a joined relation. Most second cuts would be lost
     /// if that fails.
     public boolean hasLookups() {
-        return this == LOOKUPS || this == UNDIVIDED || this == TOTALS || this == BUCKET_LOOKUPS;
+        return dividesAggregates() || this == UNDIVIDED || this == TOTALS || this == BUCKET_LOOKUPS;
     }
 
-    /// Whether a region may ask for a second cut.
+    public boolean dividesAggregates() {
+        return this == LOOKUPS || this == CLASSES;
+    }
+
+    /// Whether any second cut may follow.
     public boolean isFirstCut() {
-        return this == TEXTS || this == LOOKUPS || this == UNDIVIDED;
+        return this == TEXTS || dividesAggregates() || this == UNDIVIDED;
     }
 
     public boolean isSecondCut() {
@@ -60,7 +68,10 @@ public enum ScanAbility {
 
     /// Whether windows may need whole partitions for other keys than tags, buckets and the time.
     public boolean maySort() {
-        return this == LOOKUPS || this == UNDIVIDED || this == SORTED_GROUPS || this == UNGROUPED;
+        return dividesAggregates()
+                || this == UNDIVIDED
+                || this == SORTED_GROUPS
+                || this == UNGROUPED;
     }
 
     public boolean has(ScanAbility other) {

@@ -196,6 +196,17 @@ public final class Trees {
         return select;
     }
 
+    /// @param select has no groups, and is changed
+    /// @param keys are copied
+    public static void groupBy(QueryNode select, List<Expr> keys) {
+        var expressions = select.node().putArray("group_expressions");
+        var set = select.node().putArray("group_sets").addArray();
+        for (var key : keys) {
+            set.add(expressions.size());
+            expressions.add(copy(key).node());
+        }
+    }
+
     /// The conditions of a WHERE that must all hold.
     public static List<Expr> conjuncts(QueryNode select) {
         return clause(select, "where_clause").flatMap(Trees::conjuncts).toList();

@@ -1,4 +1,4 @@
-package terrane.query.sql.cut;
+package terrane.query.sql.cut.tag;
 
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
@@ -21,30 +21,41 @@ import java.util.stream.Stream;
 /// once for each value that these tags have, and the scan gets the values that pass.
 ///
 /// @param resolved reads the tags, and nothing else
-record TagCondition(
+public record TagCondition(
         List<Column> tags, Expr resolved, FlatRelation relation, Optional<WindowedScan> windowed) {
     /// @return empty if it has another form
-    static Optional<TagCondition> of(Expr resolved, FlatRelation relation, CutScope scope) {
+    public static Optional<TagCondition> of(Expr resolved, FlatRelation relation, CutScope scope) {
+        return withSubqueries(resolved, relation, scope).filter(_ -> !resolved.has(Kind.SUBQUERY));
+    }
+
+    /// It may have subqueries, as `host NOT IN (SELECT …)` does. The rest must not test it again,
+    /// because these could have other rows there.
+    public static Optional<TagCondition> withSubqueries(
+            Expr resolved, FlatRelation relation, CutScope scope) {
         var tags = relation.storedIn(resolved);
         boolean isOfTags =
                 !tags.isEmpty()
                         && tags.stream().allMatch(tag -> tag.semantic() == Column.Semantic.TAG)
                         && !relation.hasForeignName(resolved)
                         && !resolved.has(Kind.LAMBDA) // its parameters may look like columns
-                        && Trees.isStable(resolved, scope.functions());
+                        && Trees.parts(resolved)
+                                .allMatch(part ->
+                                        part.is(Kind.SUBQUERY)
+                                                ? scope.canShare(part.subquery())
+                                                : scope.isPure(part));
         return Optional.of(
                         new TagCondition(tags, resolved, relation, scope.windowed(relation.scan())))
                 .filter(_ -> isOfTags);
     }
 
     /// Whether the values of one tag decide it.
-    boolean isExact() {
+    public boolean isExact() {
         return tags.size() == 1 && textTags().size() == 1;
     }
 
     /// The tags whose values are worth listing. Those of a physical table's labels are as many as
     /// its series.
-    List<Column> textTags() {
+    public List<Column> textTags() {
         boolean isPhysical = relation.scan().table().isPhysical();
         return tags.stream()
                 .filter(tag -> tag.type() == ColumnType.STRING)
@@ -54,7 +65,7 @@ record TagCondition(
 
     /// The labels whose values are worth listing. That reads each series of the metric, and a
     /// negation mostly leaves them all.
-    List<Expr> labels() {
+    public List<Expr> labels() {
         boolean isNegation =
                 Stream.of(
                                 "COMPARE_NOTEQUAL",
@@ -70,17 +81,29 @@ record TagCondition(
     /// The values that one of the tags has where the condition holds.
     ///
     /// @param others resolved conditions of the same rows, which spare the scan some series
-    QueryNode passing(Column tag, List<Expr> others) {
+    public QueryNode passing(Column tag, List<Expr> others) {
         return passing(Expr.column(List.of(FlatRelation.OWN, tag.name())), others);
     }
 
     /// The same for one of the [#labels].
-    QueryNode passing(Expr value, List<Expr> others) {
-        var conditions =
-                Stream.concat(Stream.of(resolved), others.stream()).map(relation::written).toList();
+    public QueryNode passing(Expr value, List<Expr> others) {
+        var conditions = Stream.concat(Stream.of(resolved), others.stream()).toList();
+        var items = List.of(relation.written(value));
+        return Trees.distinct(select(items, relation, windowed, conditions));
+    }
+
+    /// A query of the same table that stands alone.
+    ///
+    /// @param items see [FlatRelation#written]
+    /// @param conditions resolved
+    public static QueryNode select(
+            List<Expr> items,
+            FlatRelation relation,
+            Optional<WindowedScan> windowed,
+            List<Expr> conditions) {
         var table = RelationNode.of(relation.mention().node().deepCopy());
         windowed.ifPresent(scan -> table.readTemporary(scan.base()));
         table.nameAs(FlatRelation.OWN);
-        return Trees.distinct(Trees.select(List.of(relation.written(value)), table, conditions));
+        return Trees.select(items, table, conditions.stream().map(relation::written).toList());
     }
 }

@@ -1,4 +1,4 @@
-package terrane.query.sql.cut;
+package terrane.query.sql.cut.tag;
 
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
@@ -17,10 +17,11 @@ import java.util.Optional;
 /// A condition that a tag has one of the texts of a subquery: `IN (SELECT …)` or `= (SELECT …)`.
 ///
 /// @param texts stands alone, and has a row for each
-record TagInSubquery(Column tag, QueryNode texts) {
+public record TagInSubquery(Column tag, QueryNode texts) {
     /// @param condition resolved
     /// @return empty if it has another form
-    static Optional<TagInSubquery> of(Expr condition, FlatRelation relation, CutScope scope) {
+    public static Optional<TagInSubquery> of(
+            Expr condition, FlatRelation relation, CutScope scope) {
         if (Trees.isInSubquery(condition)) {
             return of(relation.stored(condition.child()), condition.subquery().copy(), scope);
         }
