@@ -42,6 +42,24 @@ class BucketChoiceTest {
     }
 
     @ParameterizedTest
+    @CsvSource(
+            textBlock =
+                    """
+                    values of each host,  130000,  9000, 180, false, true
+                    values of few racks,  130000,  9000, 20,  false, false
+                    few values of each,   130000,  900,  180, false, false
+                    medians of each host, 260000,  360,  360, true,  true
+                    nearly done,          4000000, 9000, 180, false, false
+                    """)
+    void classesNeedManyValuesOfTags(
+            String name, long rows, int groups, int hosts, boolean hasStates, boolean isPreferred) {
+        var done = new BucketChoice.Progress(rows, groups, hosts);
+        var choice = new BucketChoice(SCHEMA, List.of(), 5_000_000, hasStates);
+
+        assertThat(choice.prefersClasses(done, hasStates)).as(name).isEqualTo(isPreferred);
+    }
+
+    @ParameterizedTest
     @CsvSource({"1000, true", "100000, false"})
     void seriesThatComeLaterFillTheGroups(int seriesCount, boolean prefersBuckets) {
         var done = new BucketChoice.Progress(130_000, 20_000, 170);

@@ -72,6 +72,12 @@ public final class OrdinaryQueries {
               FROM %1$s WHERE hostname = c.hostname)
             rare-rows: SELECT region, skewness(usage_idle) FROM %1$s WHERE usage_user + \
               usage_system > 192 GROUP BY region ORDER BY region
+            by-suffix: SELECT right(hostname, 1), date_trunc('minute', greptime_timestamp), \
+              avg(usage_user) FROM %1$s GROUP BY 1, 2
+            joined-medians: SELECT idle, median(usage_user) FROM %1$s JOIN (SELECT hostname, \
+              max(usage_idle) // 10 AS idle FROM %1$s GROUP BY 1) USING (hostname) GROUP BY idle
+            joined-peaks: SELECT idle, max(usage_user, 3) FROM %1$s JOIN (SELECT hostname, \
+              max(usage_idle) // 10 AS idle FROM %1$s GROUP BY 1) USING (hostname) GROUP BY idle
             far-page: SELECT * FROM %1$s ORDER BY greptime_timestamp, hostname LIMIT 100 OFFSET \
               1000000
             sorted-page: SELECT * FROM %1$s ORDER BY usage_user DESC, greptime_timestamp, hostname \

@@ -71,17 +71,7 @@ final class GroupingCut {
 
     /// @throws OtherQueryException if the scan cannot make such groups
     Cut cut() {
-        unless(
-                select.items().stream().noneMatch(item -> item.has(Kind.STAR)),
-                "it selects columns by a star");
-        unless(
-                !select.isGroupedByAll()
-                        || select.items().stream()
-                                .flatMap(Trees::parts)
-                                .anyMatch(part ->
-                                        Trees.isName(part)
-                                                || Trees.isAggregate(part, scope.functions())),
-                "GROUP BY ALL of constants keeps all rows");
+        checkItems();
         var relation = source.relation();
         var filter = new ScanFilter(relation, source.conditions(), scope, builder);
         filter.takeDraw(source);
@@ -130,6 +120,20 @@ final class GroupingCut {
                         .map(reason -> "DuckDB tests a condition for each group: " + reason)
                         .orElse("the frontend combines its groups"),
                 Optional.empty());
+    }
+
+    private void checkItems() {
+        unless(
+                select.items().stream().noneMatch(item -> item.has(Kind.STAR)),
+                "it selects columns by a star");
+        unless(
+                !select.isGroupedByAll()
+                        || select.items().stream()
+                                .flatMap(Trees::parts)
+                                .anyMatch(part ->
+                                        Trees.isName(part)
+                                                || Trees.isAggregate(part, scope.functions())),
+                "GROUP BY ALL of constants keeps all rows");
     }
 
     /// Classes cost a query, so they wait until a region has found the groups too many.
