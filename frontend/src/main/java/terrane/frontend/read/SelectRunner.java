@@ -54,6 +54,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -209,6 +210,7 @@ final class SelectRunner {
         boolean hasRerouted = false;
         var windowsFailure = Optional.<String>empty();
         var ability = ScanAbility.LOOKUPS;
+        var tried = EnumSet.noneOf(ScanAbility.class);
         while (true) {
             var plan = planning.plan(ability);
             if (plan instanceof QueryPlan.OnFrontend(var query)
@@ -234,7 +236,13 @@ final class SelectRunner {
                 if (sink.hasSent()) {
                     throw e;
                 }
-                var second = secondCut(ability, plan, e, planning, excluded);
+                tried.add(ability);
+                var cuts = new SecondCut(cutter(planning, excluded), tried);
+                var first = pieces(plan);
+                var second =
+                        first.isPresent()
+                                ? cuts.after(ability, first.get(), e)
+                                : Optional.<ScanAbility>empty();
                 if (second.isPresent()) {
                     ability = second.get();
                 } else if (QueryPlanner.needsCutWithoutWindows(plan, e)) {
@@ -252,25 +260,14 @@ final class SelectRunner {
     }
 
     /// @param excluded stays as it is: a cut that is not possible says nothing of the others
-    private static Optional<ScanAbility> secondCut(
-            ScanAbility tried,
-            QueryPlan failed,
-            TerraneException e,
-            Planning planning,
-            Map<Method, String> excluded)
-            throws InterruptedException {
-        var first = pieces(failed);
+    private static SecondCut.Cutter cutter(Planning planning, Map<Method, String> excluded) {
         var known = Map.copyOf(excluded);
-        SecondCut.Cutter cutter =
-                other -> {
-                    var plan = planning.plan(other);
-                    excluded.clear();
-                    excluded.putAll(known);
-                    return pieces(plan);
-                };
-        return first.isPresent()
-                ? new SecondCut(cutter).after(tried, first.get(), e)
-                : Optional.empty();
+        return other -> {
+            var plan = planning.plan(other);
+            excluded.clear();
+            excluded.putAll(known);
+            return pieces(plan);
+        };
     }
 
     private static Optional<CutSelect> pieces(QueryPlan plan) {

@@ -20,7 +20,9 @@ import java.util.Set;
 
 /// Says how to cut pieces that were too large: by classes, undivided, without lookups, above their
 /// last rows or groups, without groups below a join, or with their windows in another way.
-public record SecondCut(Cutter cutter) {
+///
+/// @param failed all that were tried for the statement
+public record SecondCut(Cutter cutter, Set<ScanAbility> failed) {
     /// The failures that [ScanAbility#SORTED_GROUPS] may avoid.
     private static final Set<PieceRefusal> AVOIDED_BY_SORTING =
             Set.of(MANY_BUCKETS, MANY_ROWS, MANY_GROUPS, MANY_TIES);
@@ -47,12 +49,7 @@ public record SecondCut(Cutter cutter) {
                 && hasBuckets(ScanAbility.BUCKET_LOOKUPS)) {
             return Optional.of(ScanAbility.BUCKET_LOOKUPS);
         }
-        if (tried == ScanAbility.LOOKUPS
-                // A list of the values of a tag counts as last rows.
-                && (hasManyGroups || refusal == MANY_LAST_ROWS)
-                && first.mayHaveClasses()
-                && !(first.mayHaveBuckets() && hasBuckets(ScanAbility.BUCKETS))
-                && cutter.cut(ScanAbility.CLASSES).isPresent()) {
+        if (hasManyGroups && mayHaveClasses(tried, first)) {
             return Optional.of(ScanAbility.CLASSES);
         }
         if (tried.dividesAggregates() && isDivided(cutter.cut(ScanAbility.LOOKUPS).orElse(first))) {
@@ -61,6 +58,15 @@ public record SecondCut(Cutter cutter) {
         return tried.isFirstCut()
                 ? afterFirstCut(tried, first, refusal)
                 : afterLaterCut(tried, first, refusal);
+    }
+
+    /// Also after a cut for last rows, which a list of the values of a tag may have asked for.
+    private boolean mayHaveClasses(ScanAbility tried, CutSelect first) throws InterruptedException {
+        return (tried == ScanAbility.LOOKUPS || tried == ScanAbility.LAST_ROWS)
+                && !failed.contains(ScanAbility.CLASSES)
+                && cutter.cut(ScanAbility.LOOKUPS).filter(CutSelect::mayHaveClasses).isPresent()
+                && !(first.mayHaveBuckets() && hasBuckets(ScanAbility.BUCKETS))
+                && cutter.cut(ScanAbility.CLASSES).isPresent();
     }
 
     private Optional<ScanAbility> afterLaterCut(
