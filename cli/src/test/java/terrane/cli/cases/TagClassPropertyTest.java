@@ -137,6 +137,20 @@ class TagClassPropertyTest {
         }
     }
 
+    @Test
+    void joinsByTimeTryNoGroupsForTheColumnsOfTheirPartner(CaseCluster cluster) throws Exception {
+        try (var session = cluster.open("tag_class_times")) {
+            session.execute("CREATE TABLE t " + COLUMNS);
+            String query =
+                    "EXPLAIN SELECT avg(a.v - b.v) FROM t a ASOF JOIN t b"
+                            + " ON a.dev = b.dev AND a.ts > b.ts";
+
+            assertThat(session.runOnce(query).rows())
+                    .anyMatch(row -> row.contains("rows of t"))
+                    .noneMatch(row -> row.contains("groups by"));
+        }
+    }
+
     /// A table `a`, mostly with a relation `s`.
     private String from() {
         String table = dice.pick("t", "t", "named") + " a";

@@ -82,9 +82,7 @@ final class GroupingCut {
         }
         var joinKeys = source.joinKeys(scope);
         unless(
-                scope.ability() != ScanAbility.UNGROUPED
-                        || Stream.concat(joinKeys.stream(), filter.others().stream())
-                                .noneMatch(this::joinsByTime),
+                scope.ability() != ScanAbility.UNGROUPED || !isJoinedByTime(filter),
                 "a join by its time makes too many groups");
         unless(
                 scope.ability() != ScanAbility.UNGROUPED
@@ -141,7 +139,8 @@ final class GroupingCut {
         var shape = keys.shape(aggregates.partials());
         var columnIds = RowsCut.atLeastOne(keys.columnIds(), source.relation().scan());
         var request = filter.request(columnIds, shape);
-        if (keys.areTags() && !request.hasRanks() && !request.hasSketches()) {
+        if ((keys.areTags() && !request.hasRanks() && !request.hasSketches())
+                || isJoinedByTime(filter)) {
             return request;
         }
         var classes = new TagClasses(source, scope, builder, filter, keys.results());
@@ -151,6 +150,11 @@ final class GroupingCut {
         return scope.ability() == ScanAbility.LOOKUPS && classes.mayHelp(shape.keys())
                 ? request.refusable()
                 : request;
+    }
+
+    private boolean isJoinedByTime(ScanFilter filter) {
+        return Stream.concat(source.joinKeys(scope).stream(), filter.others().stream())
+                .anyMatch(this::joinsByTime);
     }
 
     /// @param resolved a condition, or a column of USING

@@ -210,6 +210,11 @@ final class RowsCut {
         }
         var keys = new GroupKeys(relation, scope, builder);
         keys.require(condition);
+        return hasLongSpans(keys);
+    }
+
+    private boolean hasLongSpans(GroupKeys keys) {
+        var relation = source.relation();
         long unitsPerSecond = relation.scan().table().schema().timeIndex().type().unitsPerSecond();
         return keys.spans().stream()
                 .allMatch(spans -> spans.length() / unitsPerSecond >= SPAN_SECONDS_MIN);
@@ -322,6 +327,7 @@ final class RowsCut {
         unless(
                 groupKeys.keyColumnIds().isPresent(),
                 "it keeps the first rows for each value of a field or of a number");
+        unless(!source.isJoined() || hasLongSpans(groupKeys), "a join needs most of its rows");
         var ids = groupKeys.keyColumnIds().orElseThrow();
         // These have one value in a group, and the first key should decide about most rows.
         var top =

@@ -65,10 +65,12 @@ class ClassKeysTest {
     private void read(RowExpr tag, boolean isListed, int valueCount, int classCount)
             throws SQLException {
         var key = new Meaning.Lookup.Key(tag, OptionalInt.empty());
-        String sql = "SELECT 'v' || i, 'c' || i %% %d FROM range(%d) r(i)";
+        String sql =
+                "SELECT 'v' || i, 'c' || i %% %d FROM range(%d) r(i)"
+                        .formatted(classCount, valueCount);
         try (var connection = DriverManager.getConnection("jdbc:duckdb:");
                 var statement = connection.createStatement();
-                var rows = statement.executeQuery(sql.formatted(classCount, valueCount))) {
+                var rows = statement.executeQuery(sql)) {
             var meaning = new Meaning.Classes(List.of(key), List.of(tag), isListed);
             var _ = classes.read(rows, meaning, List.of());
         }

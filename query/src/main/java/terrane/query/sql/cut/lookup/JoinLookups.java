@@ -101,11 +101,14 @@ public final class JoinLookups {
                 new Found(partner(place).orElseThrow(), name, type(place, name).orElseThrow()));
     }
 
-    /// @return empty unless a resolved part is a column of one other relation
+    /// @return empty unless a resolved part is a column of a relation that is joined by tags alone.
+    ///   With other keys, groups for its aggregates would be about as many as the rows
     public Optional<SqlType> typeOfName(Expr part) {
         return Optional.of(part)
                 .filter(name -> Trees.isName(name) && table.stored(name).isEmpty())
-                .flatMap(name -> place(name).flatMap(place -> type(place, name)));
+                .flatMap(this::place)
+                .filter(place -> partner(place).filter(this::hasKeysOfTags).isPresent())
+                .flatMap(place -> type(place, part));
     }
 
     private Stream<Expr> foreignNames(Expr resolved) {
