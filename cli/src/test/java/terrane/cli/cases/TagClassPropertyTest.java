@@ -47,7 +47,8 @@ class TagClassPropertyTest {
             ts, sum(v) FROM $ WHERE reverse(dev) < '5' GROUP BY ALL
             owner, a.ts, sum(v * w), sum(w) FROM $ a, (FROM d WHERE ts = '1970-01-01') s \
             WHERE a.dev = s.dev GROUP BY ALL
-            owner, a.ts, sum(v), sum(k) FROM $ a LEFT JOIN d USING (dev) GROUP BY ALL
+            owner, a.ts, sum(v), sum(k), sum(k * -1.25), avg(k * 0.5) FROM $ a \
+            LEFT JOIN d USING (dev) GROUP BY ALL
             team, a.ts, max(v) FROM $ a JOIN d USING (dev) JOIN teams USING (owner) GROUP BY ALL
             ts, sum(v) FROM $ a WHERE NOT EXISTS (FROM d WHERE d.dev = a.dev AND k = 1) GROUP BY ts
             """
@@ -205,6 +206,7 @@ class TagClassPropertyTest {
                 ? dice.pick(
                         "sum(s.k)",
                         "avg(s.w)",
+                        "sum(s.k * -1.25)",
                         "count(s.place)",
                         "max(s.place)",
                         "sum(v * s.w)",

@@ -518,17 +518,24 @@ final class AggregateCut {
         /// For a value that the scan does not compute: it counts the rows that have each.
         private String weightedSum() {
             keep(written.argument(0));
-            boolean isReal = builder.type(call.argument(0)).isReal();
+            var type = builder.type(call.argument(0));
+            // As a partial sum does, it counts the last digit of a decimal.
+            String value =
+                    type.sql().isDecimal()
+                            ? "(%s::DECIMAL(38, %d) * 1%s)"
+                                    .formatted(VALUE, type.scale(), "0".repeat(type.scale()))
+                            : VALUE;
             return "sum(%s::%s * %s)"
                     .formatted(
-                            VALUE,
-                            isReal ? "DOUBLE" : "HUGEINT",
+                            value,
+                            type.isReal() ? "DOUBLE" : "HUGEINT",
                             "nullif(%s, 0)".formatted(rowCount()));
         }
 
         private boolean isWeighted(Expr value) {
             var type = builder.type(value);
-            return (type.isReal() || type.sql().isInteger()) && !canCompute(value);
+            return (type.isReal() || type.sql().isInteger() || type.sql().isDecimal())
+                    && !canCompute(value);
         }
 
         /// Exact: the scan counts values in buckets, or else makes them keys.
