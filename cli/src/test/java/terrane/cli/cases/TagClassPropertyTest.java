@@ -32,7 +32,7 @@ class TagClassPropertyTest {
             INSERT INTO d SELECT CASE i WHEN 5 THEN NULL WHEN 6 THEN '' ELSE 'd' || i END, copy,
               CASE (i + copy * (i % 2)) % 5 WHEN 0 THEN NULL WHEN 1 THEN '-' WHEN 2 THEN ''
                 ELSE 'o' || i % 2 END,
-              nullif(i % 3, 0), (i % 2) / 2.0, 's' || i % 6 // 2
+              nullif(i % 3, 0), (i + copy) % 2 / 2.0, 's' || i % 6 // 2
             FROM range(1250) a(i), range(2) b(copy) WHERE i % 11 > 0 AND (copy = 0 OR i % 7 = 0);
             CREATE TABLE teams (owner STRING PRIMARY KEY, ts TIMESTAMP TIME INDEX, team STRING);
             INSERT INTO teams VALUES ('o0', 0, 'a'), ('o1', 0, 'b'), ('o1', 1, 'c'), ('', 0, 'a');
@@ -125,16 +125,40 @@ class TagClassPropertyTest {
                 String key = isJoined ? ofPartner() : ofTags();
                 String rest = "FROM %s WHERE %s".formatted(from, condition(isJoined));
                 String rank = dice.pick("row_number", "rank", "dense_rank");
+                boolean isByPartner = isJoined && dice.below(3) == 0;
+                String query =
+                        dice.pick(
+                                "$key AS g, $v $rest QUALIFY $rank() OVER (PARTITION BY $key"
+                                        + " ORDER BY $v) < 4",
+                                "$key AS g, (list($v ORDER BY $time DESC, $v))[1:3] $rest"
+                                        + " GROUP BY 1",
+                                "DISTINCT ON (1) $key AS g, $v $rest ORDER BY 1, $time DESC, $v");
                 check(
                         session,
-                        dice.pick(
-                                "%s AS g, v %s QUALIFY %s() OVER (PARTITION BY %1$s ORDER BY v) < 4"
-                                        .formatted(key, rest, rank),
-                                "%s AS g, (list(v ORDER BY a.ts DESC, v))[1:3] %s GROUP BY 1"
-                                        .formatted(key, rest),
-                                "DISTINCT ON (1) %s AS g, v %s ORDER BY 1, n DESC, v"
-                                        .formatted(key, rest)));
+                        query.replace("$key", key)
+                                .replace("$rest", rest)
+                                .replace("$rank", rank)
+                                .replace("$time", isByPartner ? "s.ts" : "a.ts")
+                                .replace("$v", isByPartner ? "s.w" : "v"));
             }
+        }
+    }
+
+    @Test
+    void partnerWhoseValuesAreLookedUpKeepsAllRows(CaseCluster cluster) throws Exception {
+        try (var session = cluster.open("tag_class_partners")) {
+            session.execute(
+                    """
+                    CREATE TABLE t %s;
+                    CREATE TABLE d (dev STRING PRIMARY KEY, ts TIMESTAMP TIME INDEX, w DOUBLE);
+                    INSERT INTO t VALUES ('a', 1, 's', 0, 5, 1);
+                    INSERT INTO d VALUES ('a', 0, 1), ('a', 1, 9)
+                    """
+                            .formatted(COLUMNS));
+            String from = " FROM t JOIN d USING (dev) WHERE v > w ";
+
+            check(session, "DISTINCT ON (dev) dev, w" + from + "ORDER BY dev, d.ts DESC");
+            check(session, "dev, (list(w ORDER BY d.ts DESC))[1:1]" + from + "GROUP BY dev");
         }
     }
 
@@ -225,7 +249,11 @@ class TagClassPropertyTest {
 
     private String condition(boolean isJoined) {
         return isJoined && dice.below(3) == 0
-                ? dice.pick("s.k IS NULL", "s.k = 1 OR a.site = 's0'", "s.place <> a.site")
+                ? dice.pick(
+                        "s.k IS NULL",
+                        "a.n > 99 * s.w",
+                        "s.k = 1 OR a.site = 's0'",
+                        "s.place <> a.site")
                 : dice.pick(
                         "true",
                         "true",

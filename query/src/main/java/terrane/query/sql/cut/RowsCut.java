@@ -56,15 +56,20 @@ final class RowsCut {
     }
 
     /// @param noGroups why the scan makes none, if the SELECT does
-    Cut cut(Optional<String> noGroups) {
+    /// @param isLookedUp by another scan. First rows would hide that a key has two values
+    Cut cut(Optional<String> noGroups, boolean isLookedUp) {
         var relation = source.relation();
         var filter = new ScanFilter(relation, source.conditions(), scope, builder);
         filter.takeDraw(source);
         filter.takeTagValues();
         filter.narrowTags();
-        var reasons = new ArrayList<>(noGroups.or(filter::reason).stream().toList());
-        boolean mayHaveTop = noGroups.isEmpty() || isDistinctOn();
-        var ofAggregates = FirstAggregates.of(select, scope).filter(_ -> !source.isFilled());
+        var allRows =
+                noGroups.or(() ->
+                        Optional.of("another scan looks its values up").filter(_ -> isLookedUp));
+        var reasons = new ArrayList<>(allRows.or(filter::reason).stream().toList());
+        boolean mayHaveTop = !isLookedUp && (noGroups.isEmpty() || isDistinctOn());
+        var ofAggregates =
+                FirstAggregates.of(select, scope).filter(_ -> !isLookedUp && !source.isFilled());
         var top =
                 mayHaveTop
                         ? builder.attempt(() -> top(filter.others()), reasons::add)

@@ -341,12 +341,8 @@ public final class SelectCutter {
         }
         var noGroups = reasons.stream().findFirst();
         for (var source : sources) {
-            // Its first rows would hide that it has two values for a key.
-            var allRows =
-                    noGroups.or(() ->
-                            Optional.of("another scan looks its values up")
-                                    .filter(_ -> parts.looksUp(source.leaf())));
-            attempt(() -> new RowsCut(source, scope).cut(allRows), reasons)
+            boolean isLookedUp = parts.looksUp(source.leaf());
+            attempt(() -> new RowsCut(source, scope).cut(noGroups, isLookedUp), reasons)
                     .ifPresent(cut -> apply(cut, scope));
         }
     }
