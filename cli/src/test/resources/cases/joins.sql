@@ -71,7 +71,11 @@ columns: k | v | d
 SELECT t.* EXCLUDE (written) FROM texts t JOIN numbers USING (k) WHERE v = 3;
 | 8.0 | 3 |
 
-SELECT * RENAME (v AS w) FROM texts JOIN numbers USING (k);
+SELECT * EXCLUDE (written, ts) RENAME (v AS w) FROM texts JOIN numbers USING (k) WHERE v = 3;
+columns: k | w | d
+| 8.0 | 3 | 2025-03-11 |
+
+SELECT * EXCLUDE (texts.written) FROM texts JOIN numbers USING (k);
 error: name the columns, or join with ON
 
 SELECT v FROM texts ANTI JOIN numbers USING (k);

@@ -22,6 +22,25 @@ SELECT DISTINCT ON (h) * EXCLUDE (ts, s) REPLACE (s AS h) FROM t ORDER BY h, n;
 | x | 1 |
 | y | 2 |
 
+-- A star that chooses, replaces or renames columns is the list of them.
+SELECT * EXCLUDE (ts) REPLACE (n + 1 AS N) RENAME (s AS z) FROM t WHERE z = 'y' AND n > 2;
+columns: h | N | z
+| b | 5 | y |
+
+SELECT max(xn) FROM (SELECT COLUMNS('^[hn]$') AS 'x\0' FROM t) WHERE xh = 'a';
+| 2 |
+
+SELECT * REPLACE (1 AS missing) FROM t;
+error: missing
+
+-- A replaced tag is still one for RANGE, and a renamed one is not.
+SELECT h, max(n) RANGE '1h' FROM (SELECT * REPLACE (upper(h) AS h) FROM t) ALIGN '1h' ORDER BY h;
+| A | 2 |
+| B | 4 |
+
+SELECT max(n) RANGE '1h' FROM (SELECT * RENAME (h AS g) FROM t) ALIGN '1h';
+| 4 |
+
 -- One key may stand for several columns, and groups need no key.
 SELECT n FROM t ORDER BY COLUMNS('^(h|s)$') DESC LIMIT 1;
 | 4 |

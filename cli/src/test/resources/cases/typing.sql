@@ -81,6 +81,9 @@ columns: a | d
 SELECT a FROM (VALUES (1, 1.0::DOUBLE), (3, 2.0), (2, 2.0)) v(a, b) WHERE COLUMNS(*) / 2 + COLUMNS(*) - COLUMNS(*) = 1 AND a > 2;
 | 3 |
 
+SELECT a FROM (VALUES (1, 2), (3, 4), (5, 6)) v(a, b) WHERE COLUMNS('a') / 2 > 0 AND COLUMNS(* EXCLUDE (a)) < 6;
+| 3 |
+
 -- Nothing is guessed.
 SELECT 1 FROM (SELECT 1 AS a, 1.0::DOUBLE AS b) ORDER BY COLUMNS(*) / 2;
 error: the result depends on the type of

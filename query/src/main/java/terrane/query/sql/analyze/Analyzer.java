@@ -154,10 +154,12 @@ public final class Analyzer {
         var scope = outer.inner(from(select.from(), outer, zone));
         var site = new Site(analysis, scope, zone, Optional.of(select));
         boolean hasSplitKeys = usingJoins.hasSplitKeys(scope.sources());
-        new ColumnsExpansion(analysis, scope.sources(), hasSplitKeys).expand(select);
+        var expansion = new ColumnsExpansion(analysis, scope.sources(), hasSplitKeys);
+        expansion.expand(select);
         if (hasSplitKeys) {
             usingJoins.expandStars(select, scope.sources());
         }
+        boolean hadAlteredStar = expansion.expandAlteredStars(select);
         HavingKeys.uncover(select, site);
         var fields = new ArrayList<Field>();
         var aliases = new ArrayList<Field>();
@@ -183,7 +185,9 @@ public final class Analyzer {
         if (!select.isRange()) {
             HavingKeys.aggregate(select, site);
             analysis.noteSelect(select, named);
-            return () -> items.ofSelect(select, fields, scope);
+            return hadAlteredStar
+                    ? () -> items.ofAlteredStar(select, scope)
+                    : () -> items.ofSelect(select, fields, scope);
         }
         var before = fields.stream().map(Field::typed).toList();
         rewriter.range(select, named);

@@ -11,8 +11,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Writes an expression over `COLUMNS(…)` once for each column. Then the rules see one type at a
-/// time, and scans can compute it.
+/// Writes an expression over `COLUMNS(…)` once for each column, and the columns of a star that
+/// chooses, replaces or renames some. Then the rules see one type at a time, and scans can compute
+/// it.
 final class ColumnsExpansion {
     private final Analysis analysis;
     private final Sources sources;
@@ -33,6 +34,55 @@ final class ColumnsExpansion {
         select.replaceItems(select.items().stream().flatMap(item -> named(item).stream()).toList());
     }
 
+    /// @return whether the SELECT had such a star
+    boolean expandAlteredStars(QueryNode select) {
+        if (select.items().stream().noneMatch(ColumnsExpansion::isAlteredStar)) {
+            return false;
+        }
+        select.replaceItems(
+                select.items().stream().flatMap(item -> columns(item).stream()).toList());
+        return true;
+    }
+
+    private static boolean isAlteredStar(Expr item) {
+        return item.is(Kind.STAR)
+                && !item.isPlainStar()
+                && item.starReplacements().stream().noneMatch(each -> each.has(Kind.STAR));
+    }
+
+    /// An item stays as it is if DuckDB may refuse it.
+    private List<Expr> columns(Expr item) {
+        if (!isAlteredStar(item)) {
+            return List.of(item);
+        }
+        var renaming = Expr.of(item.node().deepCopy().without("replace_list"));
+        var choosing = Expr.of(renaming.unnamed().without("rename_list"));
+        var fields = described(choosing, item);
+        var names = described(renaming, item);
+        var columns = new ArrayList<Expr>();
+        for (var field : fields) {
+            reference(choosing, field)
+                    .map(column -> item.starReplacement(field.name()).orElse(column))
+                    .ifPresent(value -> columns.add(Expr.of(value.node().deepCopy())));
+        }
+        var replaced = fields.stream().flatMap(each -> item.starReplacement(each.name()).stream());
+        if (columns.isEmpty()
+                || columns.size() != fields.size()
+                || columns.size() != names.size()
+                || replaced.count() != item.starReplacements().size()) {
+            return List.of(item);
+        }
+        for (int i = 0; i < columns.size(); i++) {
+            String own = fields.get(i).name();
+            String name = names.get(i).name();
+            item.starReplacedName(own)
+                    .or(() -> Optional.of(name).filter(each -> !each.equals(own)))
+                    .ifPresent(columns.get(i)::nameAs);
+        }
+        analysis.noteChange();
+        return columns;
+    }
+
     /// A condition must hold for all columns.
     private void expandCondition(Expr condition) {
         if (condition.isForm("CONJUNCTION_AND")) {
@@ -40,7 +90,9 @@ final class ColumnsExpansion {
             return;
         }
         var copies = copies(condition);
-        if (!copies.isEmpty()) {
+        if (copies.size() == 1) {
+            condition.become(copies.getFirst());
+        } else if (!copies.isEmpty()) {
             String blanks = String.join(" AND ", Collections.nCopies(copies.size(), "a"));
             var all = analysis.binder().parse(blanks);
             for (int i = 0; i < copies.size(); i++) {

@@ -44,7 +44,11 @@ final class SelectItems {
                 var described = described(select, scope);
                 // `x = ANY(list(y))` unnests an aggregate that only the outer query can bind.
                 boolean isOne = described.isEmpty() && items.size() == 1 && !item.has(Kind.STAR);
-                return isOne ? fields : withRoles(described, items, scope);
+                if (isOne) {
+                    return fields;
+                }
+                boolean hasStar = items.stream().anyMatch(each -> each.is(Kind.STAR));
+                return hasStar ? withRoles(described, scope) : described;
             } else {
                 all.add(fields.get(i));
             }
@@ -52,15 +56,18 @@ final class SelectItems {
         return all;
     }
 
+    /// For a SELECT with a star that chooses, replaces or renames columns, also if that is written
+    /// out.
+    List<Field> ofAlteredStar(QueryNode select, NameScope scope) {
+        return withRoles(described(select, scope), scope);
+    }
+
     private List<Field> described(QueryNode select, NameScope scope) {
         return types.described(select, scope.outer().orElse(NameScope.EMPTY));
     }
 
     /// A column that a star passes on under its name stays a time index or a tag.
-    private static List<Field> withRoles(List<Field> fields, List<Expr> items, NameScope scope) {
-        if (items.stream().noneMatch(item -> item.is(Kind.STAR))) {
-            return fields;
-        }
+    private static List<Field> withRoles(List<Field> fields, NameScope scope) {
         return fields.stream()
                 .map(field ->
                         NameScope.find(scope.sources().all().get(), field.name())

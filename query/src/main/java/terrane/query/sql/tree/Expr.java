@@ -153,6 +153,12 @@ public record Expr(ObjectNode node) {
         return node.path("type").asString("").equals(form);
     }
 
+    /// Whether it is the constant `NULL`.
+    public boolean isNull() {
+        return is(Kind.CONSTANT)
+                && node.path("literal").path("kind").asString("").startsWith("NULL");
+    }
+
     /// Whether it compares its operands: `=`, `<`, IS DISTINCT FROM, BETWEEN, IN with a list.
     public boolean isComparison() {
         return node.path("type").asString("").startsWith("COMPARE_");
@@ -452,10 +458,18 @@ public record Expr(ObjectNode node) {
 
     /// What `* REPLACE (…)` has for a column.
     public Optional<Expr> starReplacement(String column) {
+        return replaceEntry(column).map(entry -> of(entry.path("value")));
+    }
+
+    /// How `* REPLACE (…)` spells a column.
+    public Optional<String> starReplacedName(String column) {
+        return replaceEntry(column).map(entry -> entry.path("key").asString(""));
+    }
+
+    private Optional<JsonNode> replaceEntry(String column) {
         return node.path("replace_list")
                 .valueStream()
                 .filter(entry -> column.equalsIgnoreCase(entry.path("key").asString("")))
-                .map(entry -> of(entry.path("value")))
                 .findFirst();
     }
 
