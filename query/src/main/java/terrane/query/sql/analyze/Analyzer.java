@@ -7,6 +7,7 @@ import terrane.query.plan.TqlRelation;
 import terrane.query.sql.analyze.NameScope.Relation;
 import terrane.query.sql.analyze.NameScope.Sources;
 import terrane.query.sql.analyze.Typed.Role;
+import terrane.query.sql.narrow.OuterJoins;
 import terrane.query.sql.range.RangeRewriter;
 import terrane.query.sql.system.InformationSchemaTable;
 import terrane.query.sql.tree.Expr;
@@ -160,6 +161,9 @@ public final class Analyzer {
             usingJoins.expandStars(select, scope.sources());
         }
         boolean hadAlteredStar = expansion.expandAlteredStars(select);
+        if (OuterJoins.simplify(select, scope.sources().columnTests())) {
+            analysis.noteChange();
+        }
         HavingKeys.uncover(select, site);
         var fields = new ArrayList<Field>();
         var aliases = new ArrayList<Field>();

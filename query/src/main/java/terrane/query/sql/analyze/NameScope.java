@@ -5,6 +5,7 @@ import terrane.query.sql.tree.QueryNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -38,6 +39,13 @@ record NameScope(
 
         static Sources of(Relation relation) {
             return new Sources(List.of(relation), relation.fields());
+        }
+
+        /// For each relation, whether it has a column of some name.
+        List<Predicate<String>> columnTests() {
+            return relations.stream()
+                    .<Predicate<String>>map(each -> name -> each.field(name).isPresent())
+                    .toList();
         }
 
         Optional<Relation> relation(String name) {

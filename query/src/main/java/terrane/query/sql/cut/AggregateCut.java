@@ -17,6 +17,7 @@ import terrane.query.sql.cut.relation.FlatRelation;
 import terrane.query.sql.cut.relation.ScanAbility;
 import terrane.query.sql.cut.relation.SketchCall;
 import terrane.query.sql.cut.relation.Trees;
+import terrane.query.sql.narrow.Nulls;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.Expr.Kind;
 import terrane.query.sql.tree.SqlNodes;
@@ -169,7 +170,11 @@ final class AggregateCut {
 
     /// The scan does not see the rows that a join fills with nulls, so a value must be null there.
     private boolean seesAllRows(Expr value) {
-        return !source.isFilled() || relation.stored(value).isPresent();
+        return !source.isFilled() || withoutRow().isNull(value);
+    }
+
+    private Nulls withoutRow() {
+        return new Nulls(name -> relation.stored(name).isPresent());
     }
 
     private void checkSeesAllRows(Expr value) {
@@ -194,7 +199,7 @@ final class AggregateCut {
                             .map(Expr::of);
             this.filter =
                     condition
-                            .filter(_ -> !source.isFilled())
+                            .filter(each -> !source.isFilled() || withoutRow().fails(each))
                             .flatMap(each ->
                                     builder.attempt(
                                             () -> builder.build(each, ScanType.BOOLEAN), _ -> {}));
@@ -383,7 +388,10 @@ final class AggregateCut {
         /// How many rows of the clause one row stands for.
         private String rowCount() {
             String part = count(new RowExpr.WholeValue(1));
-            return source.isFilled() ? "coalesce(%s, 1)".formatted(part) : part;
+            // The scan has taken the filter only if a row of nulls fails it.
+            return source.isFilled()
+                    ? "coalesce(%s, %d)".formatted(part, filter.isPresent() ? 0 : 1)
+                    : part;
         }
 
         private String count(Expr value) {

@@ -40,7 +40,7 @@ final class BucketPattern {
             var cases = value.node().path("case_checks");
             return filter.isEmpty()
                             && cases.size() == 1
-                            && Trees.isNull(Expr.of(value.node().path("else_expr")))
+                            && Expr.of(value.node().path("else_expr")).isNull()
                     ? new Count(
                             call,
                             Expr.of(cases.path(0).path("then_expr")),

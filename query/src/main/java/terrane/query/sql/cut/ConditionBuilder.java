@@ -14,7 +14,6 @@ import terrane.query.sql.cut.relation.CutScope;
 import terrane.query.sql.cut.relation.FlatRelation;
 import terrane.query.sql.cut.relation.LabelReads;
 import terrane.query.sql.cut.relation.ScanAbility;
-import terrane.query.sql.cut.relation.Trees;
 import terrane.query.sql.cut.text.TextChoice;
 import terrane.query.sql.cut.text.TextParts;
 import terrane.query.sql.cut.text.TextSearch;
@@ -182,8 +181,8 @@ final class ConditionBuilder {
     }
 
     RowExpr isNull(Expr operand) {
-        if (Trees.isNull(operand) || operand.text().isPresent()) {
-            return new RowExpr.WholeValue(Trees.isNull(operand) ? 1 : 0);
+        if (operand.isNull() || operand.text().isPresent()) {
+            return new RowExpr.WholeValue(operand.isNull() ? 1 : 0);
         }
         return Operation.IS_NULL.of(
                 text(operand)
@@ -281,8 +280,7 @@ final class ConditionBuilder {
     private ScanType common(List<Expr> operands) {
         var types =
                 operands.stream()
-                        .filter(each ->
-                                !Trees.isNull(each) && !isBareDay(each) && !isBareClock(each))
+                        .filter(each -> !each.isNull() && !isBareDay(each) && !isBareClock(each))
                         .map(each ->
                                 each.digits().isPresent() ? ScanType.BIGINT : values.type(each))
                         .toList();

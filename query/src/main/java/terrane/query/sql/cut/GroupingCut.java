@@ -80,7 +80,7 @@ final class GroupingCut {
                 && Trees.isAggregating(select, scope.functions())) {
             filter.takeTagSubqueries();
         }
-        var joinKeys = source.joinKeys(scope);
+        var joinKeys = source.joinKeys(scope, filter);
         unless(
                 scope.ability() != ScanAbility.UNGROUPED || !isJoinedByTime(filter),
                 "a join by its time makes too many groups");
@@ -120,6 +120,32 @@ final class GroupingCut {
                 Optional.empty());
     }
 
+    /// For a source that only excludes the rows of others. One row of each group of its joins does
+    /// that, whatever the SELECT does with the rows that are left.
+    ///
+    /// @param tested see [SelectSource#excludingColumn]
+    Cut cutPartners(Column tested) {
+        var relation = source.relation();
+        var filter = new ScanFilter(relation, source.conditions(), scope, builder);
+        unless(scope.ability() != ScanAbility.UNGROUPED, "its groups are too many");
+        filter.others().forEach(keys::requireCondition);
+        source.pairingKeys(scope, filter).forEach(keys::requireCondition);
+        var columnIds =
+                Stream.concat(keys.columnIds().stream(), Stream.of(tested.id()))
+                        .distinct()
+                        .sorted()
+                        .toList();
+        return new Cut(
+                relation.scan(),
+                relation.mention(),
+                filter.request(columnIds, keys.shape(List.of())),
+                List.of(),
+                builder.lateConstants(),
+                filter.changes(),
+                "the frontend finds the rows that have no partner among these",
+                Optional.empty());
+    }
+
     private void checkItems() {
         unless(
                 select.items().stream().noneMatch(item -> item.has(Kind.STAR)),
@@ -153,7 +179,7 @@ final class GroupingCut {
     }
 
     private boolean isJoinedByTime(ScanFilter filter) {
-        return Stream.concat(source.joinKeys(scope).stream(), filter.others().stream())
+        return Stream.concat(source.joinKeys(scope, filter).stream(), filter.others().stream())
                 .anyMatch(this::joinsByTime);
     }
 

@@ -68,13 +68,12 @@ final class RowsCut {
                         Optional.of("another scan looks its values up").filter(_ -> isLookedUp));
         var reasons = new ArrayList<>(allRows.or(filter::reason).stream().toList());
         boolean mayHaveTop = !isLookedUp && (noGroups.isEmpty() || isDistinctOn());
-        var ofAggregates =
-                FirstAggregates.of(select, scope).filter(_ -> !isLookedUp && !source.isFilled());
+        var ofAggregates = FirstAggregates.of(select, scope).filter(_ -> !isLookedUp);
         var top =
                 mayHaveTop
-                        ? builder.attempt(() -> top(filter.others()), reasons::add)
+                        ? builder.attempt(() -> top(filter), reasons::add)
                         : ofAggregates.flatMap(
-                                each -> builder.attempt(() -> top(each, filter.others()), _ -> {}));
+                                each -> builder.attempt(() -> top(each, filter), _ -> {}));
         return new Cut(
                 relation.scan(),
                 relation.mention(),
@@ -120,11 +119,11 @@ final class RowsCut {
         return columnIds.isEmpty() ? List.of(scan.table().schema().timeIndex().id()) : columnIds;
     }
 
-    /// @param conditions those that stay with DuckDB, resolved
-    private Shape top(List<Expr> conditions) {
-        unless(!source.isFilled(), "an outer join needs its rows");
+    /// Each value of the keys of a join keeps a row, so an outer one fills no more rows with nulls.
+    private Shape top(ScanFilter filter) {
+        var conditions = filter.others();
         var window = RowNumbers.onlyWindow(select);
-        var dividing = window.isPresent() || isDistinctOn() ? dividing(conditions) : conditions;
+        var dividing = window.isPresent() || isDistinctOn() ? dividing(filter) : conditions;
         Trees.results(select).stream()
                 .filter(each -> !each.isPlainStar())
                 .flatMap(Trees::parts)
@@ -161,6 +160,7 @@ final class RowsCut {
         var count = Trees.rowLimit(select);
         unless(count.isPresent(), "it needs all of its rows");
         if (!isEachKept(conditions)
+                && !source.isFilled()
                 && ofTags.isEmpty()
                 && count.orElseThrow() <= TopGuess.NEEDED_MAX) {
             boolean isNarrowed =
@@ -169,12 +169,12 @@ final class RowsCut {
                                     .allMatch(each -> builder.implied(each).isPresent());
             guess = guess(keys, count.orElseThrow().intValue(), isNarrowed);
         }
-        var groups = Stream.concat(deciding(conditions).stream(), ofTags.stream()).toList();
+        var groups = Stream.concat(deciding(filter).stream(), ofTags.stream()).toList();
         return ofGroups(groups, keys, count.orElseThrow(), Ties.ANY);
     }
 
-    private Shape top(FirstAggregates aggregates, List<Expr> conditions) {
-        var dividing = dividing(conditions);
+    private Shape top(FirstAggregates aggregates, ScanFilter filter) {
+        var dividing = dividing(filter);
         var groups = aggregates.groups().stream().map(source::resolve).toList();
         var keys =
                 aggregates.orders().stream()
@@ -189,8 +189,9 @@ final class RowsCut {
 
     /// What must divide partitions further. The rows that agree in the tags of a join have the same
     /// partners, so they stay together in any partition by these.
-    private List<Expr> dividing(List<Expr> conditions) {
-        var joinKeys = source.isJoined() ? source.joinKeys(scope) : List.<Expr>of();
+    private List<Expr> dividing(ScanFilter filter) {
+        var conditions = filter.others();
+        var joinKeys = source.isJoined() ? source.joinKeys(scope, filter) : List.<Expr>of();
         unless(joinKeys.stream().allMatch(this::readsOnlyTags), "a join needs its rows");
         unless(
                 conditions.stream()
@@ -263,17 +264,21 @@ final class RowsCut {
     /// Whether each row that the scan lets pass is in the result.
     private boolean isEachKept(List<Expr> conditions) {
         return conditions.isEmpty()
+                && !source.isFilled()
                 && JoinTree.above(source.leaf(), select.from()).stream()
                         .allMatch(join -> join.joinType().matches("LEFT|RIGHT"));
     }
 
     /// The resolved expressions that decide how often a row is in the result. Rows that agree in
     /// them share that fate, so the first of each such group are enough.
-    private List<Expr> deciding(List<Expr> conditions) {
+    private List<Expr> deciding(ScanFilter filter) {
+        var conditions = filter.others();
         var all =
                 isEachKept(conditions)
                         ? List.<Expr>of()
-                        : Stream.concat(conditions.stream(), source.joinKeys(scope).stream())
+                        : Stream.concat(
+                                        conditions.stream(),
+                                        source.joinKeys(scope, filter).stream())
                                 .toList();
         unless(
                 all.stream().allMatch(this::readsOnlyTags),

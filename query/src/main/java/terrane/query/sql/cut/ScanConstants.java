@@ -69,7 +69,7 @@ final class ScanConstants {
 
     /// The value of a constant after a cast.
     RowExpr value(Expr constant, ScanType type) {
-        if (Trees.isNull(constant)) {
+        if (constant.isNull()) {
             return new RowExpr.NullValue(type.isReal());
         }
         try {

@@ -39,7 +39,10 @@ final class ScanFilter {
     private final RowExprBuilder builder;
     private final Optional<Windows> windows;
     private final List<RowExpr> filters = new ArrayList<>();
-    private final List<Runnable> changes = new ArrayList<>();
+
+    /// The conditions that the scan tests, as they are written.
+    private final List<Expr> taken = new ArrayList<>();
+
     private final List<Other> others = new ArrayList<>();
 
     /// Those by which the scan chooses series and times. Resolved.
@@ -128,6 +131,7 @@ final class ScanFilter {
 
     private Windows withFilters(WindowedScan scan, TimeBounds bounds) {
         var first = new ArrayList<RowExpr>();
+        scan.repeatedKeys().forEach(query -> builder.among(query, new Meaning.RepeatedKeys()));
         for (var condition : scan.conditions()) {
             ranges.add(bounds.of(condition.node()));
             first.add(
@@ -168,7 +172,11 @@ final class ScanFilter {
 
     private void take(FlatRelation.Condition condition, RowExpr filter) {
         filters.add(filter);
-        changes.add(() -> condition.written().become(scope.binder().parse("true")));
+        taken.add(condition.written());
+    }
+
+    boolean hasTaken(Expr written) {
+        return taken.stream().anyMatch(written::isAt);
     }
 
     /// Takes `random() < p` from DuckDB's rest. Behind a join it is drawn for each pair of rows.
@@ -256,7 +264,9 @@ final class ScanFilter {
 
     /// They remove what the scan computes.
     List<Runnable> changes() {
-        return changes;
+        return taken.stream()
+                .<Runnable>map(condition -> () -> condition.become(scope.binder().parse("true")))
+                .toList();
     }
 
     /// Resolved.

@@ -342,7 +342,16 @@ public final class SelectCutter {
         var noGroups = reasons.stream().findFirst();
         for (var source : sources) {
             boolean isLookedUp = parts.looksUp(source.leaf());
-            attempt(() -> new RowsCut(source, scope).cut(noGroups, isLookedUp), reasons)
+            source.excludingColumn()
+                    .filter(_ -> !isLookedUp)
+                    .flatMap(column ->
+                            attempt(
+                                    () -> new GroupingCut(source, scope).cutPartners(column),
+                                    reasons))
+                    .or(() ->
+                            attempt(
+                                    () -> new RowsCut(source, scope).cut(noGroups, isLookedUp),
+                                    reasons))
                     .ifPresent(cut -> apply(cut, scope));
         }
     }

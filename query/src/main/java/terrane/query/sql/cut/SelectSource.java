@@ -2,6 +2,7 @@ package terrane.query.sql.cut;
 
 import static terrane.query.plan.OtherQueryException.unless;
 
+import terrane.core.table.Column;
 import terrane.query.plan.TableScan;
 import terrane.query.sql.cut.join.JoinFilters;
 import terrane.query.sql.cut.lookup.JoinLookups;
@@ -22,10 +23,11 @@ import tools.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /// A [FlatRelation] in the FROM clause of a SELECT, perhaps joined with other relations. Each row
-/// of the clause has one of its rows, unless one outer join fills it with nulls.
+/// of the clause has one of its rows, unless an outer join fills it with nulls.
 ///
 /// @param leaf the relation in the clause
 /// @param joins all of the clause
@@ -43,11 +45,7 @@ record SelectSource(
         var all = select.from().withParts().toList();
         var joins = all.stream().filter(each -> each.kind() == RelationNode.Kind.JOIN).toList();
         var sources = new ArrayList<SelectSource>();
-        for (var leaf : all) {
-            if (!JoinTree.isKept(leaf, select.from())
-                    && JoinTree.filling(leaf, select.from()).isEmpty()) {
-                continue;
-            }
+        for (var leaf : JoinTree.keptOrFilled(select.from())) {
             var others =
                     all.stream()
                             .filter(each ->
@@ -132,8 +130,46 @@ record SelectSource(
                 .toList();
     }
 
+    /// A column that WHERE wants to be null, and that is so only in the rows that a join has
+    /// filled.
+    Optional<Column> excludingColumn() {
+        return Trees.conjuncts(select).stream()
+                .filter(condition -> isFilled() && condition.isForm("OPERATOR_IS_NULL"))
+                .map(condition -> condition.operands().getFirst())
+                .filter(name -> !isMerged(name))
+                .flatMap(name -> relation.storedAt(name).stream())
+                .filter(column ->
+                        column.semantic() == Column.Semantic.TIMESTAMP
+                                || equalNames()
+                                        .map(relation::storedAt)
+                                        .anyMatch(Optional.of(column)::equals))
+                .findFirst();
+    }
+
+    /// Those that are not null in a row with a partner.
+    private Stream<Expr> equalNames() {
+        return JoinTree.filling(leaf, select.from()).stream()
+                .flatMap(join ->
+                        Stream.concat(
+                                join.usingColumns().stream()
+                                        .map(name -> Expr.column(List.of(name))),
+                                join.conditions().stream()
+                                        .flatMap(Trees::conjuncts)
+                                        .filter(condition -> condition.isForm("COMPARE_EQUAL"))
+                                        .flatMap(condition -> condition.operands().stream())
+                                        .filter(name -> !isMerged(name))));
+    }
+
     /// The resolved expressions on which the joins depend, and conditions behind them.
-    List<Expr> joinKeys(CutScope scope) {
+    List<Expr> joinKeys(CutScope scope, ScanFilter filter) {
+        var behind = Trees.conjuncts(select).stream().filter(_ -> isFilled()).map(this::resolve);
+        return Stream.concat(behind, pairingKeys(scope, filter).stream()).toList();
+    }
+
+    /// The same without those conditions.
+    ///
+    /// @param filter what it has taken holds for all rows
+    List<Expr> pairingKeys(CutScope scope, ScanFilter filter) {
         for (var other : others) {
             boolean isApart =
                     switch (other.kind()) {
@@ -146,11 +182,11 @@ record SelectSource(
             unless(isApart, "a joined relation may use a column of another");
         }
         var keys = new ArrayList<Expr>();
-        if (isFilled()) {
-            Trees.conjuncts(select).forEach(condition -> keys.add(resolve(condition)));
-        }
         for (var join : joins) {
-            join.conditions().forEach(condition -> keys.add(resolve(condition)));
+            join.conditions().stream()
+                    .flatMap(Trees::conjuncts)
+                    .filter(condition -> !filter.hasTaken(condition))
+                    .forEach(condition -> keys.add(resolve(condition)));
             for (String name : join.usingColumns()) {
                 relation.column(Expr.column(List.of(name)))
                         .map(own -> compared(own, name, join))

@@ -46,7 +46,8 @@ final class TagClasses {
     boolean mayHelp(List<RowExpr> keys) {
         var uses = new TagUses(relation, scope);
         results.forEach(uses::add);
-        var conditions = Stream.concat(filter.others().stream(), source.joinKeys(scope).stream());
+        var conditions =
+                Stream.concat(filter.others().stream(), source.joinKeys(scope, filter).stream());
         return Stream.concat(results.stream(), conditions)
                 .flatMap(each -> uses.tagsIn(each).stream())
                 .anyMatch(tag -> !uses.isPlain(tag) && keys.contains(key(tag)));

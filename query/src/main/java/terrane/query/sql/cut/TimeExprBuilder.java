@@ -150,7 +150,7 @@ final class TimeExprBuilder {
         var operation = sign(call);
         var time = call.argument(0);
         var by = call.argument(1);
-        if (time.is(Kind.CONSTANT) || Trees.isNull(time) || Trees.isNull(by)) {
+        if (time.is(Kind.CONSTANT) || time.isNull() || by.isNull()) {
             return Optional.empty();
         }
         if (values.sqlType(time).equals(SqlType.DATE) && !isInterval(by)) {
@@ -239,7 +239,7 @@ final class TimeExprBuilder {
     }
 
     boolean isInterval(Expr expression) {
-        return !Trees.isNull(expression) && values.sqlType(expression).equals(SqlType.INTERVAL);
+        return !expression.isNull() && values.sqlType(expression).equals(SqlType.INTERVAL);
     }
 
     /// The microseconds of an interval that is a constant, or the difference of two times. A month

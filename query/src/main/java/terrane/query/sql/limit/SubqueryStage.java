@@ -35,7 +35,7 @@ public record SubqueryStage(int place, List<ResultColumn> columns) {
                 && !TextValues.hasCollation(query)
                 && QueryNode.within(query.node()).stream()
                         .flatMap(each -> each.items().stream())
-                        .noneMatch(Trees::isNull);
+                        .noneMatch(Expr::isNull);
     }
 
     /// @param columns of the subquery alone; none if it needs the statement around it

@@ -81,7 +81,7 @@ record TimeKey(Expr written, Expr resolved, TimeBounds bounds, Optional<Form> fo
     /// A row whose key is null would meet the conditions of no interval.
     private static boolean makesNoNull(Expr part, TimeBounds bounds) {
         return bounds.isTimeIndex().test(part.node())
-                || (part.is(Expr.Kind.CONSTANT) && !Trees.isNull(part))
+                || (part.is(Expr.Kind.CONSTANT) && !part.isNull())
                 || (part.is(Expr.Kind.CAST) && !part.node().has("try_cast"))
                 || (part.is(Expr.Kind.FUNCTION) && TOTAL.matcher(part.function()).matches());
     }

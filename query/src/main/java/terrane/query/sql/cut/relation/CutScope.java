@@ -61,7 +61,7 @@ public record CutScope(
         var whole = commonTables.around(query).node();
         return QueryNode.within(whole).stream()
                         .flatMap(each -> each.items().stream())
-                        .noneMatch(Trees::isNull)
+                        .noneMatch(Expr::isNull)
                 && !hasCollation(query)
                 && typeAlone(query).isPresent();
     }

@@ -27,6 +27,17 @@ public final class JoinTree {
                 : List.of(from);
     }
 
+    /// The relations of which each row of the clause has one row or none, and whose other rows have
+    /// no effect on those that have one. From the left.
+    public static List<RelationNode> keptOrFilled(RelationNode from) {
+        if (from.kind() != RelationNode.Kind.JOIN) {
+            return List.of(from);
+        }
+        boolean isOuter = !from.isAsOf() && plainType(from).matches("LEFT|RIGHT|FULL");
+        var sides = isOuter ? List.of(from.left(), from.right()) : keptSides(from);
+        return sides.stream().flatMap(side -> keptOrFilled(side).stream()).toList();
+    }
+
     /// The joins on the way down to a relation; none unless it is [#kept].
     public static List<RelationNode> above(RelationNode leaf, RelationNode from) {
         return from.withParts()

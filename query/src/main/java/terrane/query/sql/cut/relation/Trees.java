@@ -96,11 +96,6 @@ public final class Trees {
         return parts(expression).anyMatch(part -> isAggregate(part, functions));
     }
 
-    public static boolean isNull(Expr constant) {
-        return constant.is(Kind.CONSTANT)
-                && constant.node().path("literal").path("kind").asString("").startsWith("NULL");
-    }
-
     /// Such a constant stands for each condition that a scan has tested.
     public static boolean isTrue(Expr condition) {
         var literal = condition.node().path("literal");

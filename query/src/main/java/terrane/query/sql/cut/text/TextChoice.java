@@ -2,7 +2,6 @@ package terrane.query.sql.cut.text;
 
 import terrane.core.Quoting;
 import terrane.core.scan.RowExpr;
-import terrane.query.sql.cut.relation.Trees;
 import terrane.query.sql.tree.Expr;
 
 import java.util.Arrays;
@@ -35,7 +34,7 @@ public final class TextChoice {
                 expression.is(Expr.Kind.CASE)
                         && results.stream().anyMatch(each -> each.text().isPresent())
                         && results.stream()
-                                .allMatch(each -> each.text().isPresent() || Trees.isNull(each));
+                                .allMatch(each -> each.text().isPresent() || each.isNull());
         return fits ? Optional.of(new TextChoice(expression, conditions)) : Optional.empty();
     }
 
