@@ -352,7 +352,7 @@ public record CutSelect(
         /// Whether a piece is right without it, though larger.
         default boolean isOptional() {
             return switch (this) {
-                case Scalar _, Lookup _ -> false;
+                case Scalar _, Lookup _, RepeatedKeys _ -> false;
                 case Values values -> !values.isNeeded();
                 case LabelValues _, Numbers _, Times _, Cells _, Nearest _, Period _, Classes _ ->
                         true;
@@ -386,6 +386,9 @@ public record CutSelect(
         ///   class is newer, and must be left out
         record Classes(List<Lookup.Key> keys, List<RowExpr> tags, boolean isListed)
                 implements Meaning {}
+
+        /// The piece is right only if the query has no row. Its windows stood above a join.
+        record RepeatedKeys() implements Meaning {}
 
         /// The filter that a column has one of the values.
         ///
@@ -438,7 +441,13 @@ public record CutSelect(
                         case Times times -> times.keys();
                         case Nearest nearest -> nearest.keys();
                         case Period period -> period.keys();
-                        case Scalar _, Values _, LabelValues _, Cells _, Numbers _ -> List.of();
+                        case Scalar _,
+                                Values _,
+                                LabelValues _,
+                                Cells _,
+                                Numbers _,
+                                RepeatedKeys _ ->
+                                List.of();
                     };
             return this instanceof Numbers numbers
                     ? Stream.of(numbers.field())

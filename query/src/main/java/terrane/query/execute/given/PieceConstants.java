@@ -11,6 +11,7 @@ import terrane.core.scan.TimeRange;
 import terrane.core.table.Column;
 import terrane.query.plan.CutSelect;
 import terrane.query.plan.CutSelect.Meaning;
+import terrane.query.plan.PieceRefusal;
 
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -96,6 +97,12 @@ public final class PieceConstants {
                     queries.run(
                             first(sql, LookupValues.ROWS_MAX),
                             rows -> classes.read(rows, wanted, values) ? TRUE : FALSE);
+            case Meaning.RepeatedKeys _ -> {
+                if (queries.run(first(sql, 1), ResultSet::next)) {
+                    throw PieceRefusal.UNFIT_LOOKUP.exception(null);
+                }
+                yield TRUE;
+            }
             case Meaning.LabelValues labels -> {
                 var listed = listed(sql);
                 listed.predicate(labels).ifPresent(forIndex::add);

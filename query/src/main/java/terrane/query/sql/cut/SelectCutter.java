@@ -12,6 +12,7 @@ import terrane.query.sql.analyze.Binder;
 import terrane.query.sql.analyze.SqlType;
 import terrane.query.sql.cut.aggregate.AggregateBranches;
 import terrane.query.sql.cut.join.JoinFilters;
+import terrane.query.sql.cut.join.JoinedWindows;
 import terrane.query.sql.cut.lookup.WindowTotals;
 import terrane.query.sql.cut.relation.CommonTables;
 import terrane.query.sql.cut.relation.CutScope;
@@ -244,6 +245,7 @@ public final class SelectCutter {
             inlineChains(select, scope);
         }
         WindowTotals.apply(select, scans, scope);
+        JoinedWindows.apply(select, scans, scope, rows -> WindowRewrite.apply(rows, scans, scope));
         WindowRewrite.applyToGroups(select, scans, scope);
         var order = new InnerOrder(select, scans, scope);
         order.removeUnused();

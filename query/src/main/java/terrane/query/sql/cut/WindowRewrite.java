@@ -222,7 +222,8 @@ final class WindowRewrite {
                         windows,
                         takeConditions(windows),
                         below.map(WindowedScan::base).orElse(relation.scan().relation()),
-                        replacesGroups || below.filter(WindowedScan::replacesGroups).isPresent());
+                        replacesGroups || below.filter(WindowedScan::replacesGroups).isPresent(),
+                        below.map(WindowedScan::repeatedKeys).orElse(List.of()));
         // A mistake could vanish with a window.
         unless(scope.typeAlone(select).isPresent(), "DuckDB refuses it");
         keepColumns();

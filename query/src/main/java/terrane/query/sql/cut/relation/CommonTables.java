@@ -88,7 +88,7 @@ public record CommonTables(List<Entry> entries) {
     }
 
     /// Makes a query of its own of one that sees these, as they were before any cut.
-    QueryNode around(QueryNode query) {
+    public QueryNode around(QueryNode query) {
         return around(query, Entry::uncut);
     }
 
