@@ -4,7 +4,6 @@ import terrane.query.execute.QueryDescriber;
 import terrane.query.plan.ParsedQuery;
 import terrane.query.plan.TableScan;
 import terrane.query.sql.analyze.Binder;
-import terrane.query.sql.analyze.SqlType;
 import terrane.query.sql.cut.aggregate.AggregateBranches;
 import terrane.query.sql.cut.relation.CommonTables;
 import terrane.query.sql.cut.relation.CutScope;
@@ -68,16 +67,11 @@ public final class PercentilePlanner {
             AnalyzedSelect select, int place, Binder binder, QueryDescriber describer) {
         var scans = new HashMap<String, TableScan>();
         select.scans().forEach(scan -> scans.put(scan.relation(), scan));
-        CutScope.Subqueries types =
-                query ->
-                        describer.columns(query).stream()
-                                .findFirst()
-                                .map(first -> new SqlType(first.type()));
         var scope =
                 new CutScope(
                         binder,
                         CommonTables.NONE,
-                        types,
+                        describer::columns,
                         select.analyzedAt,
                         ScanAbility.LOOKUPS,
                         new HashMap<>());

@@ -78,6 +78,15 @@ public final class OrdinaryQueries {
               max(usage_idle) // 10 AS idle FROM %1$s GROUP BY 1) USING (hostname) GROUP BY idle
             joined-peaks: SELECT idle, max(usage_user, 3) FROM %1$s JOIN (SELECT hostname, \
               max(usage_idle) // 10 AS idle FROM %1$s GROUP BY 1) USING (hostname) GROUP BY idle
+            newest-or-none: SELECT DISTINCT ON (h.hostname) h.hostname, usage_user FROM (SELECT \
+              DISTINCT hostname FROM %1$s) h LEFT JOIN %1$s c ON c.hostname = h.hostname AND \
+              usage_idle > 90 ORDER BY h.hostname, greptime_timestamp DESC
+            joined-steps: SELECT idle, max(step) FROM (SELECT idle, usage_user - lag(usage_user) \
+              OVER (PARTITION BY hostname ORDER BY greptime_timestamp) AS step FROM %1$s JOIN \
+              (SELECT hostname, max(usage_idle) // 10 AS idle FROM %1$s GROUP BY 1) USING \
+              (hostname)) GROUP BY idle
+            chosen-hosts: WITH busy AS (SELECT * FROM %1$s WHERE hostname IN (SELECT hostname FROM \
+              %1$s WHERE usage_user > 99)) SELECT region, avg(usage_system) FROM busy GROUP BY 1
             far-page: SELECT * FROM %1$s ORDER BY greptime_timestamp, hostname LIMIT 100 OFFSET \
               1000000
             sorted-page: SELECT * FROM %1$s ORDER BY usage_user DESC, greptime_timestamp, hostname \

@@ -59,12 +59,12 @@ final class UsingJoins {
     List<Field> join(RelationNode join, Sources left, Sources right, Site both) {
         var keys = keys(join, left.all().get(), right.all().get());
         // DuckDB tells the user which key is missing or ambiguous.
-        boolean needsOn =
+        boolean areKnown =
                 keys.size() >= join.usingColumns().size()
                         && keys.stream()
                                 .allMatch(key ->
-                                        isOnly(key.left(), left) && isOnly(key.right(), right))
-                        && keys.stream().anyMatch(key -> needsOn(key, both));
+                                        isOnly(key.left(), left) && isOnly(key.right(), right));
+        boolean needsOn = areKnown && keys.stream().anyMatch(key -> needsOn(key, both));
         var sources = both.scope().sources();
         if (needsOn) {
             var condition = condition(join, keys, sources);
@@ -72,6 +72,10 @@ final class UsingJoins {
             rules.accept(condition, both);
             analysis.noteChange();
             hasOn = true;
+        } else if (areKnown && join.isNatural() && !keys.isEmpty()) {
+            // Then it needs only the columns that the statement names.
+            join.joinUsing(keys.stream().map(key -> key.left().name()).toList());
+            analysis.noteChange();
         }
         var fields = new ArrayList<>(left.all().get());
         var rest = new ArrayList<>(right.all().get());

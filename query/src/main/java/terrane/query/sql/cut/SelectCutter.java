@@ -9,7 +9,6 @@ import terrane.query.plan.CutSelect;
 import terrane.query.plan.OtherQueryException;
 import terrane.query.plan.TableScan;
 import terrane.query.sql.analyze.Binder;
-import terrane.query.sql.analyze.SqlType;
 import terrane.query.sql.cut.aggregate.AggregateBranches;
 import terrane.query.sql.cut.join.JoinFilters;
 import terrane.query.sql.cut.join.JoinedWindows;
@@ -25,6 +24,7 @@ import terrane.query.sql.cut.subquery.FullJoinKeys;
 import terrane.query.sql.cut.subquery.GroupConditions;
 import terrane.query.sql.cut.subquery.InnerConditions;
 import terrane.query.sql.cut.subquery.InnerOrder;
+import terrane.query.sql.cut.subquery.RepeatedNames;
 import terrane.query.sql.cut.subquery.SemiJoins;
 import terrane.query.sql.cut.subquery.SubqueryMerge;
 import terrane.query.sql.cut.subquery.UnionGroups;
@@ -101,7 +101,9 @@ public final class SelectCutter {
         var root = QueryNode.root(tree);
         // A mistake, such as a name of two relations, could vanish with a part that is removed.
         // A misspelled one would be found only after the scans.
-        unless(hasKnownNames(root) || typeAlone(root.copy()).isPresent(), "DuckDB refuses it");
+        unless(
+                hasKnownNames(root) || !describer.columns(root.copy()).isEmpty(),
+                "DuckDB refuses it");
         inline(root.node(), CommonTables.NONE, tree);
         readOnce = CommonTables.readOnce(root);
         // A piece may need a second one that lists its tags.
@@ -109,7 +111,12 @@ public final class SelectCutter {
         cutQuery(
                 root,
                 new CutScope(
-                        binder, CommonTables.NONE, this::typeAlone, now, ability, new HashMap<>()));
+                        binder,
+                        CommonTables.NONE,
+                        describer::columns,
+                        now,
+                        ability,
+                        new HashMap<>()));
         return parts.assemble(root, binder, describer::print);
     }
 
@@ -244,6 +251,7 @@ public final class SelectCutter {
                 || Trees.isGrouping(select, binder.functions())) {
             inlineChains(select, scope);
         }
+        RepeatedNames.rename(select, scans, scope);
         WindowTotals.apply(select, scans, scope);
         JoinedWindows.apply(select, scans, scope, rows -> WindowRewrite.apply(rows, scans, scope));
         WindowRewrite.applyToGroups(select, scans, scope);
@@ -265,11 +273,30 @@ public final class SelectCutter {
             if (isTable(leaf.node())) {
                 inlineSingle(leaf, scope);
             }
-            if (leaf.kind() == RelationNode.Kind.SUBQUERY
-                    && leaf.query().kind() == QueryNode.Kind.SELECT_NODE
-                    && leaf.query().commonTables().isEmpty()) {
-                inlineChains(leaf.query(), scope);
+            if (leaf.kind() != RelationNode.Kind.SUBQUERY
+                    || leaf.query().kind() != QueryNode.Kind.SELECT_NODE) {
+                continue;
             }
+            if (leaf.query().commonTables().isEmpty()) {
+                inlineChains(leaf.query(), scope);
+            } else {
+                inlineOwn(leaf.query(), scope);
+            }
+        }
+    }
+
+    /// For a subquery or view with common table expressions, if it can do without all of them.
+    private void inlineOwn(QueryNode subquery, CutScope outer) {
+        var entries = CommonTables.of(subquery);
+        var scope = outer;
+        for (var entry : entries) {
+            scope = scope.with(entry);
+        }
+        var copy = subquery.copy();
+        copy.node().putObject("cte_map");
+        inlineChains(copy, scope);
+        if (entries.stream().noneMatch(entry -> CommonTables.isRead(entry, copy.node()))) {
+            subquery.become(copy);
         }
     }
 
@@ -379,11 +406,5 @@ public final class SelectCutter {
             constants.add(new ScanConstants.Late(query, late.meaning()));
         }
         parts.add(cut, constants, scope.commonTables());
-    }
-
-    private Optional<SqlType> typeAlone(QueryNode query) {
-        return describer.columns(query).stream()
-                .findFirst()
-                .map(first -> new SqlType(first.type()));
     }
 }

@@ -180,6 +180,12 @@ public record RelationNode(ObjectNode node) {
         node.set("condition", condition.node());
     }
 
+    /// Puts USING in the place of NATURAL.
+    public void joinUsing(List<String> keys) {
+        var array = node.put("ref_type", "REGULAR").putArray("using_columns");
+        keys.forEach(array::add);
+    }
+
     /// `INNER`, `LEFT`, `RIGHT`, `FULL`, `SEMI` or `ANTI`.
     public String joinType() {
         return node.path("join_type").asString("INNER");

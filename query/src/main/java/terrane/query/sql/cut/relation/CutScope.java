@@ -2,16 +2,19 @@ package terrane.query.sql.cut.relation;
 
 import terrane.query.plan.OtherQueryException;
 import terrane.query.plan.TableScan;
+import terrane.query.result.QueryResult.ResultColumn;
 import terrane.query.sql.analyze.Binder;
 import terrane.query.sql.analyze.SqlType;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.Expr.Kind;
 import terrane.query.sql.tree.FunctionKinds;
 import terrane.query.sql.tree.QueryNode;
+import terrane.query.sql.tree.RelationNode;
 
 import tools.jackson.databind.JsonNode;
 
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -28,8 +31,8 @@ public record CutScope(
         ScanAbility ability,
         Map<String, WindowedScan> windowedScans) {
     public interface Subqueries {
-        /// @return the type of its first column; empty if it needs a query around it
-        Optional<SqlType> type(QueryNode query);
+        /// @return none if it needs a query around it
+        List<ResultColumn> columns(QueryNode query);
     }
 
     /// See [ScanAbility#WINDOWS].
@@ -52,7 +55,18 @@ public record CutScope(
 
     /// The type of a subquery's first column, if it uses no column of a query around it.
     public Optional<SqlType> typeAlone(QueryNode subquery) {
-        return subqueries.type(commonTables.around(subquery.copy()));
+        return columnsAlone(subquery).stream().findFirst().map(first -> new SqlType(first.type()));
+    }
+
+    /// Of the columns of a relation, if it uses none of another.
+    public Optional<List<String>> namesAlone(RelationNode relation) {
+        var columns = columnsAlone(QueryNode.allOf(relation));
+        return Optional.of(columns.stream().map(ResultColumn::name).toList())
+                .filter(names -> !names.isEmpty());
+    }
+
+    private List<ResultColumn> columnsAlone(QueryNode subquery) {
+        return subqueries.columns(commonTables.around(subquery.copy()));
     }
 
     /// Whether a query stands alone, and its values mean the same in a table of their own. There a

@@ -68,6 +68,16 @@ public record FromColumns(List<Entry> entries) {
         return found.stream().findFirst().filter(_ -> found.size() == 1);
     }
 
+    /// For the key of USING the column of the left side, and otherwise itself. All relations must
+    /// have names.
+    public Entry source(Entry entry) {
+        return entries.stream()
+                .dropWhile(each -> !each.equals(entry))
+                .filter(each -> !each.relation().isEmpty())
+                .findFirst()
+                .orElseThrow();
+    }
+
     public boolean has(String name) {
         return entries.stream().anyMatch(entry -> entry.name().equalsIgnoreCase(name));
     }

@@ -17,13 +17,19 @@ import java.util.stream.IntStream;
 
 /// The columns of a SELECT's result, with its stars written out.
 ///
-/// @param names distinct in any case
+/// @param names distinct in any case, unless it is [#withRepeats]
 /// @param values in the same order; they may be parts of the tree
 public record Projection(
         QueryNode select, FromColumns from, List<String> names, List<Expr> values) {
     /// @param scans by their relations
     /// @return empty if a column is not known
     public static Optional<Projection> of(
+            QueryNode select, Map<String, TableScan> scans, Binder binder) {
+        return withRepeats(select, scans, binder).filter(Projection::hasDistinctNames);
+    }
+
+    /// The same, also if two columns have one name.
+    public static Optional<Projection> withRepeats(
             QueryNode select, Map<String, TableScan> scans, Binder binder) {
         if (select.kind() != QueryNode.Kind.SELECT_NODE || !select.commonTables().isEmpty()) {
             return Optional.empty();
@@ -47,9 +53,11 @@ public record Projection(
                 values.add(item);
             }
         }
-        boolean areDistinct =
-                names.stream().map(TableReference::lower).distinct().count() == names.size();
-        return Optional.of(new Projection(select, from, names, values)).filter(_ -> areDistinct);
+        return Optional.of(new Projection(select, from, names, values));
+    }
+
+    public boolean hasDistinctNames() {
+        return names.stream().map(TableReference::lower).distinct().count() == names.size();
     }
 
     /// Each field of a structure becomes a column.

@@ -1,9 +1,11 @@
 package terrane.query.sql.cut.subquery;
 
+import terrane.query.plan.OtherQueryException;
 import terrane.query.plan.TableScan;
 import terrane.query.sql.analyze.TableReference;
 import terrane.query.sql.cut.relation.CutScope;
-import terrane.query.sql.cut.relation.FlatRelation;
+import terrane.query.sql.cut.relation.FromColumns;
+import terrane.query.sql.cut.relation.JoinTree;
 import terrane.query.sql.cut.relation.Projection;
 import terrane.query.sql.cut.relation.Trees;
 import terrane.query.sql.tree.Expr;
@@ -16,27 +18,31 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Merges a SELECT with the one subquery or view that it reads, if that only filters and projects a
-/// join. The groups or first rows of the SELECT can then be cut below the join.
+/// Merges a SELECT with a subquery or view that only joins, filters and projects, also with
+/// subqueries of its own. The groups or first rows of the SELECT can then be cut below these.
 public final class SubqueryMerge {
     private final QueryNode select;
+    private final RelationNode leaf;
     private final Projection inner;
     private final CutScope scope;
 
-    private SubqueryMerge(QueryNode select, Projection inner, CutScope scope) {
+    private SubqueryMerge(QueryNode select, RelationNode leaf, Projection inner, CutScope scope) {
         this.select = select;
+        this.leaf = leaf;
         this.inner = inner;
         this.scope = scope;
     }
 
     public static void apply(QueryNode select, Map<String, TableScan> scans, CutScope scope) {
-        while (mayGain(select, scans, scope)) {
+        while (true) {
             var merged =
-                    Projection.of(select.from().query(), scans, scope.binder())
-                            .flatMap(inner ->
-                                    new SubqueryMerge(select.copy(), inner, scope).merge());
+                    new MergeChoice(select, scans, scope)
+                            .place()
+                            .flatMap(place -> merged(select.copy(), place, scans, scope));
             if (merged.isEmpty()) {
                 return;
             }
@@ -47,26 +53,47 @@ public final class SubqueryMerge {
         }
     }
 
-    private static boolean mayGain(QueryNode select, Map<String, TableScan> scans, CutScope scope) {
-        var from = select.from();
-        return from.kind() == RelationNode.Kind.SUBQUERY
-                && from.columnNames().isEmpty()
-                && !from.node().has("sample")
-                && !select.node().has("sample")
-                && FlatRelation.isPlain(from.query(), scope.functions())
-                && hasJoin(from.query(), scope)
-                && Projection.names(from, scans, scope.binder()).isPresent();
+    /// @param select a copy, which is changed
+    private static Optional<QueryNode> merged(
+            QueryNode select, int place, Map<String, TableScan> scans, CutScope scope) {
+        var leaf = JoinTree.kept(select.from()).get(place);
+        // No name within a subquery is replaced.
+        Stream.of(select, leaf.query())
+                .forEach(each ->
+                        new SemiJoins(each, scans, scope.binder(), scope.ability()).rewrite());
+        try {
+            if (!leaf.isAt(select.from())) {
+                FullNames.apply(select, Set.of(), scans, scope);
+                removeUnreadSubqueries(leaf.query(), select);
+                var taken =
+                        FullNames.leaves(select.from()).stream()
+                                .map(each -> TableReference.lower(each.name()))
+                                .collect(Collectors.toSet());
+                FullNames.apply(leaf.query(), taken, scans, scope);
+            }
+        } catch (OtherQueryException e) {
+            return Optional.empty(); // its own SELECT is cut instead
+        }
+        return Projection.of(leaf.query(), scans, scope.binder())
+                .flatMap(inner -> new SubqueryMerge(select, leaf, inner, scope).merge());
     }
 
-    private static boolean hasJoin(QueryNode plain, CutScope scope) {
-        var from = plain.from();
-        return from.kind() == RelationNode.Kind.JOIN
-                || (from.kind() == RelationNode.Kind.SUBQUERY
-                        && FlatRelation.isPlain(from.query(), scope.functions())
-                        && hasJoin(from.query(), scope));
+    /// @param outer has neither stars nor USING
+    private static void removeUnreadSubqueries(QueryNode inner, QueryNode outer) {
+        var named =
+                outer.node().findParents("column_names").stream()
+                        .flatMap(name -> Expr.of(name).path().stream())
+                        .map(TableReference::lower)
+                        .collect(Collectors.toSet());
+        var items = new ArrayList<>(inner.items());
+        items.removeIf(item ->
+                item.has(Kind.SUBQUERY)
+                        && item.alias()
+                                .filter(name -> !named.contains(TableReference.lower(name)))
+                                .isPresent());
+        inner.replaceItems(items);
     }
 
-    /// Changes the SELECT, which is a copy.
     private Optional<QueryNode> merge() {
         var items = new ArrayList<Expr>();
         for (var item : select.items()) {
@@ -87,18 +114,20 @@ public final class SubqueryMerge {
         }
         var headings = items.stream().map(this::heading).toList();
         var expressions =
-                Stream.of(Trees.results(select), select.groups(), Trees.conjuncts(select))
-                        .flatMap(List::stream)
+                Stream.concat(
+                                FullNames.expressions(select).stream(),
+                                select.from()
+                                        .withParts()
+                                        .flatMap(join -> join.conditions().stream()))
                         .toList();
         var values = new ArrayList<Expr>();
         for (var expression : expressions) {
-            boolean isOpen =
-                    Stream.of(Kind.SUBQUERY, Kind.STAR, Kind.POSITIONAL_REFERENCE)
-                            .noneMatch(expression::has);
-            Trees.replaceNames(expression, this::value).filter(_ -> isOpen).ifPresent(values::add);
+            Trees.replaceNames(expression, this::value)
+                    .filter(_ -> FullNames.isOpen(expression, scope))
+                    .ifPresent(values::add);
         }
         var own = Trees.conjuncts(inner.select());
-        var conditions = own.stream().flatMap(each -> inner.from().qualify(each).stream()).toList();
+        var conditions = own.stream().flatMap(each -> qualified(each).stream()).toList();
         if (values.size() < expressions.size() || conditions.size() < own.size()) {
             return Optional.empty();
         }
@@ -111,8 +140,33 @@ public final class SubqueryMerge {
             }
         }
         conditions.forEach(condition -> Trees.addCondition(select, condition));
-        select.node().set("from_table", inner.select().from().node());
+        var from = inner.select().from().node();
+        leaf.node().removeAll().setAll(from);
         return Optional.of(select);
+    }
+
+    /// As [FromColumns#qualify], but it may have subqueries that stand alone.
+    private Optional<Expr> qualified(Expr own) {
+        return Trees.replaceNames(
+                        own,
+                        name -> inner.from().find(name.path()).map(FromColumns.Entry::reference))
+                .filter(_ -> FullNames.isOpen(own, scope));
+    }
+
+    private Optional<Expr> valueAt(int place) {
+        var value = inner.values().get(place);
+        return value.has(Kind.SUBQUERY)
+                ? qualified(value).filter(_ -> mayHaveSubquery(place))
+                : inner.valueAt(place, scope);
+    }
+
+    /// Whether only WHERE and aggregates read a column. Elsewhere DuckDB may refuse a subquery.
+    private boolean mayHaveSubquery(int place) {
+        var conditions = select.from().withParts().flatMap(join -> join.conditions().stream());
+        return Stream.of(Trees.results(select).stream(), select.groups().stream(), conditions)
+                .flatMap(each -> each)
+                .flatMap(this::namesBesideAggregates)
+                .noneMatch(name -> place(name.path()).equals(Optional.of(place)));
     }
 
     /// Grouping sets make one key null and not another, and DuckDB knows a key by its text. So no
@@ -150,7 +204,7 @@ public final class SubqueryMerge {
     }
 
     private boolean isInner(String relation) {
-        return relation.equalsIgnoreCase(select.from().name());
+        return relation.equalsIgnoreCase(leaf.name());
     }
 
     private Optional<Integer> place(List<String> path) {
@@ -170,7 +224,12 @@ public final class SubqueryMerge {
     /// What a name of the SELECT becomes. The clause decides whether it means a column or an alias,
     /// so one that may be either must stay as it is.
     private Optional<Expr> value(Expr name) {
-        var value = place(name.path()).flatMap(place -> inner.valueAt(place, scope));
+        if (!leaf.isAt(select.from())
+                && name.path().size() == 2
+                && !isInner(name.path().getFirst())) {
+            return Optional.of(name);
+        }
+        var value = place(name.path()).flatMap(this::valueAt);
         if (!Trees.hasAlias(name, select)) {
             return value.filter(
                     each -> !Trees.hasAlias(each, select) && !mayBecomeAlias(each, name));
