@@ -42,72 +42,76 @@
 
     <arrow.version>20.0.0</arrow.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.3.0</awaitility.version>
-    <awssdk.version>2.56.0</awssdk.version>
-    <azure-blob.version>12.35.1</azure-blob.version>
+    <awaitility.version>4.4.1</awaitility.version>
+    <awssdk.version>2.61.10</awssdk.version>
+    <azure-blob.version>12.37.3</azure-blob.version>
     <!-- Asks for the same azure-core as azure-storage-blob. -->
-    <azure-http.version>1.1.6</azure-http.version>
-    <duckdb.version>2.0.0.1</duckdb.version>
+    <azure-http.version>1.4.0</azure-http.version>
+    <duckdb.version>2.0.1.0</duckdb.version>
     <!-- As the driver calls it; other machines than this one in the profiles below. -->
     <duckdb.library>libduckdb_java.so_linux_amd64</duckdb.library>
-    <elasticsearch.version>9.5.6</elasticsearch.version>
-    <errorprone.version>2.52.0</errorprone.version>
-    <flight-jdbc.version>18.3.0</flight-jdbc.version>
+    <elasticsearch.version>9.5.7</elasticsearch.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <flight-jdbc.version>19.0.0</flight-jdbc.version>
     <geohash.version>1.4.0</geohash.version>
     <google-java-format.version>2.0.0</google-java-format.version>
     <greptime-ingester.version>0.11.0</greptime-ingester.version>
-    <grpc.version>1.85.1</grpc.version>
-    <gson.version>2.14.0</gson.version>
+    <grpc.version>1.86.0</grpc.version>
+    <gson.version>2.15.0</gson.version>
     <guava.version>33.8.0-jre</guava.version>
-    <h3.version>4.5.1</h3.version>
-    <hadoop.version>3.4.2</hadoop.version>
+    <h3.version>4.6.0</h3.version>
+    <hadoop.version>3.5.0</hadoop.version>
     <!-- Kafka's broker uses it too. -->
-    <hash4j.version>0.22.0</hash4j.version>
+    <hash4j.version>0.32.0</hash4j.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <helm-java.version>0.0.21</helm-java.version>
-    <httpclient5.version>5.6.4</httpclient5.version>
+    <httpclient5.version>5.7</httpclient5.version>
     <helidon.version>4.5.0</helidon.version>
-    <influxdb.version>7.5.0</influxdb.version>
+    <influxdb.version>8.0.0</influxdb.version>
     <postgresql.version>42.7.15</postgresql.version>
-    <jackson.version>3.2.4</jackson.version>
+    <jackson.version>3.3.1</jackson.version>
     <jazzer.version>0.30.0</jazzer.version>
-    <jline.version>3.30.6</jline.version>
-    <jspecify.version>1.0.0</jspecify.version>
+    <jline.version>4.7.1</jline.version>
+    <jspecify.version>1.0.1</jspecify.version>
     <jts.version>1.20.0</jts.version>
     <junit.version>6.1.3</junit.version>
     <kafka.version>4.4.0</kafka.version>
     <kubernetes-model.version>8.0.0</kubernetes-model.version>
     <loki4j.version>2.1.0</loki4j.version>
     <loki-protobuf.version>0.0.2_pb4.33.0</loki-protobuf.version>
-    <micrometer.version>1.17.2</micrometer.version>
-    <mysql.version>9.7.0</mysql.version>
-    <netty.version>4.2.20.Final</netty.version>
-    <nullaway.version>0.14.3</nullaway.version>
-    <!-- The one that S3Proxy brings. -->
-    <opentelemetry.version>1.65.0</opentelemetry.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <mysql.version>26.10.0</mysql.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <nullaway.version>0.14.4</nullaway.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
     <opentelemetry-proto.version>1.11.0-alpha</opentelemetry-proto.version>
     <parquet.version>1.18.2</parquet.version>
     <picocli.version>4.7.7</picocli.version>
-    <playwright.version>1.64.0</playwright.version>
-    <protobuf.version>4.36.2</protobuf.version>
+    <playwright.version>1.66.1</playwright.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <ratis.version>3.3.0</ratis.version>
     <s2.version>2.0.0</s2.version>
-    <s3proxy.version>4.1.0</s3proxy.version>
-    <slf4j.version>2.0.18</slf4j.version>
+    <s3proxy.version>4.4.0</s3proxy.version>
+    <slf4j.version>2.0.20</slf4j.version>
     <!-- For the files of users. -->
-    <commons-collections.version>4.5.0</commons-collections.version>
+    <commons-collections.version>4.6.0</commons-collections.version>
     <commons-compress.version>1.28.0</commons-compress.version>
-    <hadoop-guava.version>1.4.0</hadoop-guava.version>
-    <hive-storage.version>2.8.1</hive-storage.version>
+    <hadoop-guava.version>1.6.0</hadoop-guava.version>
+    <hive-storage.version>4.2.1</hive-storage.version>
     <orc.version>2.3.1</orc.version>
-    <woodstox.version>7.2.1</woodstox.version>
-    <xz.version>1.12</xz.version>
-    <!-- The ones that Kafka brings. -->
-    <lz4.version>1.11.2</lz4.version>
-    <re2j.version>1.8</re2j.version>
-    <snakeyaml.version>2.5</snakeyaml.version>
-    <snappy.version>1.1.10.7</snappy.version>
-    <zstd.version>1.5.7-17</zstd.version>
+    <woodstox.version>7.4.0</woodstox.version>
+    <xz.version>1.13</xz.version>
+    <!-- Kafka uses these too. -->
+    <lz4.version>1.17.1</lz4.version>
+    <re2j.version>1.9</re2j.version>
+    <snakeyaml.version>2.7</snakeyaml.version>
+    <snappy.version>1.1.10.13</snappy.version>
+    <zstd.version>1.6.0-3</zstd.version>
+    <!-- Only our libraries use these. They ask for different versions, and Maven would take the nearest. -->
+    <commons-codec.version>1.23.0</commons-codec.version>
+    <httpcore5.version>5.5.1</httpcore5.version>
+    <jackson2.version>2.23.1</jackson2.version>
+    <stax2.version>4.4.0</stax2.version>
 
     <!-- Arrow and DuckDB need the first four wherever our code runs; bin/terrane passes the same. -->
     <terrane.jvm>--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED --add-opens=java.base/java.nio=ALL-UNNAMED -Xss8m</terrane.jvm>
@@ -122,6 +126,13 @@
 
   <dependencyManagement>
     <dependencies>
+      <dependency>
+        <groupId>com.fasterxml.jackson</groupId>
+        <artifactId>jackson-bom</artifactId>
+        <version>${jackson2.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
       <dependency>
         <groupId>io.netty</groupId>
         <artifactId>netty-bom</artifactId>
@@ -211,6 +222,26 @@
         <groupId>com.google.guava</groupId>
         <artifactId>guava</artifactId>
         <version>${guava.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>commons-codec</groupId>
+        <artifactId>commons-codec</artifactId>
+        <version>${commons-codec.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.httpcomponents.core5</groupId>
+        <artifactId>httpcore5</artifactId>
+        <version>${httpcore5.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.httpcomponents.core5</groupId>
+        <artifactId>httpcore5-h2</artifactId>
+        <version>${httpcore5.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.codehaus.woodstox</groupId>
+        <artifactId>stax2-api</artifactId>
+        <version>${stax2.version}</version>
       </dependency>
       <dependency>
         <groupId>org.jspecify</groupId>
@@ -850,37 +881,37 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-clean-plugin</artifactId>
-          <version>3.4.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.4.2</version>
+          <version>3.5.1</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.8.1</version>
+          <version>3.11.0</version>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.5.0</version>
+          <version>3.8.1</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -896,7 +927,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <argLine>${terrane.jvm} ${terrane.test.jvm}</argLine>
             <excludedGroups>${terrane.groups.excluded}</excludedGroups>
@@ -913,7 +944,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <argLine>${terrane.jvm} ${terrane.test.jvm}</argLine>
             <includes>
@@ -940,16 +971,26 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-toolchains-plugin</artifactId>
-        <version>3.3.0</version>
-        <configuration>
-          <version>[25,)</version>
-        </configuration>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <version>3.8.0</version>
         <executions>
           <execution>
+            <id>tools</id>
             <goals>
-              <goal>select-jdk-toolchain</goal>
+              <goal>enforce</goal>
             </goals>
+            <configuration>
+              <rules>
+                <requireMavenVersion>
+                  <version>[3.10,)</version>
+                  <message>Terrane needs Maven 3.10 or newer, but this is ${maven.version}: see https://maven.apache.org/install.html</message>
+                </requireMavenVersion>
+                <requireJavaVersion>
+                  <version>[25,)</version>
+                  <message>Terrane needs a JDK 25 or newer, but Maven runs on ${java.version}: set JAVA_HOME to one</message>
+                </requireJavaVersion>
+              </rules>
+            </configuration>
           </execution>
         </executions>
       </plugin>
@@ -989,12 +1030,12 @@
                 <artifactItem>
                   <groupId>org.commonmark</groupId>
                   <artifactId>commonmark</artifactId>
-                  <version>0.29.0</version>
+                  <version>0.33.0</version>
                 </artifactItem>
                 <artifactItem>
                   <groupId>org.commonmark</groupId>
                   <artifactId>commonmark-ext-gfm-tables</artifactId>
-                  <version>0.29.0</version>
+                  <version>0.33.0</version>
                 </artifactItem>
               </artifactItems>
               <outputDirectory>${project.build.directory}/formatter</outputDirectory>

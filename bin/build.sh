@@ -26,7 +26,7 @@ show_progress() {
 
 build() {
     if ! command -v mvn >/dev/null 2>&1; then
-        echo "terrane needs Maven to build itself: install maven, and try again" >&2
+        echo "terrane needs Maven 3.10 or newer to build itself: install it, and try again" >&2
         exit 2
     fi
     mkdir -p "$cli"

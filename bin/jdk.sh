@@ -29,7 +29,7 @@ MESSAGE
     return 2
 }
 
-# On our JDK, Maven compiles all modules in its own JVM. On an older one it would start a compiler for each.
+# Maven compiles in its own JVM, so it must run on our JDK.
 export_jdk() {
     export JAVA_HOME="$JDK"
 }

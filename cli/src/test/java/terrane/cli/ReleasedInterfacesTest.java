@@ -22,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -107,7 +108,7 @@ class ReleasedInterfacesTest {
                 .filter(now ->
                         released.stream().noneMatch(was -> was.isRequired() && was.isNamed(now)))
                 .forEach(now -> broken.add(name + " now needs " + now));
-        return broken;
+        return Collections.unmodifiableList(broken);
     }
 
     @ParameterizedTest

@@ -106,7 +106,7 @@ public final class LineProtocolClient implements AutoCloseable {
                     Optional.empty());
         }
         var entity = response.getEntity();
-        var body = entity == null ? "" : EntityUtils.toString(entity);
+        var body = entity == null ? "" : EntityUtils.toString(entity, Integer.MAX_VALUE);
         return new WriteReply(
                 0, Set.of(), "HTTP " + response.getCode() + " " + body, retryDelay(response));
     }

@@ -76,7 +76,9 @@ public final class PrometheusClient implements AutoCloseable {
                                     response.getEntity() == null
                                             ? ""
                                             : new String(
-                                                    EntityUtils.toByteArray(response.getEntity()),
+                                                    EntityUtils.toByteArray(
+                                                            response.getEntity(),
+                                                            Integer.MAX_VALUE),
                                                     StandardCharsets.UTF_8)));
         } catch (IOException e) {
             throw new TerraneException.Unavailable(

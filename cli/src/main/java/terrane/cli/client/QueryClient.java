@@ -63,7 +63,7 @@ public final class QueryClient implements AutoCloseable {
                     ErrorCode.NOT_READY,
                     "HTTP %d %s",
                     response.getCode(),
-                    EntityUtils.toString(response.getEntity()));
+                    EntityUtils.toString(response.getEntity(), Integer.MAX_VALUE));
         }
         try (var body = response.getEntity().getContent()) {
             return body.transferTo(OutputStream.nullOutputStream());

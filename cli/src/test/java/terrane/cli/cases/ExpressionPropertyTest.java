@@ -7,6 +7,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -126,6 +127,6 @@ class ExpressionPropertyTest {
                         "%s;\n%s\n%s;\n%s\n".formatted(BARE.sql(expressions), bare, sql, wrapped));
             }
         }
-        return found;
+        return Collections.unmodifiableList(found);
     }
 }

@@ -21,7 +21,7 @@ async function upload(route, {db, table, options, file}, signal) {
   try {
     return await call(`/v1/import/${route}?${parameters}`, {method: "POST", body: file, signal});
   } catch (reason) {
-    if (reason.status === 413) throw new Error(`${TOO_LARGE} (${reason.message})`);
+    if (reason.status === 413) throw new Error(`${TOO_LARGE} (${reason.message})`, {cause: reason});
     throw reason instanceof TypeError ? new Error("no reply; the file may have changed, or be too large for this frontend") : reason;
   }
 }

@@ -720,16 +720,15 @@ public final class PackedBatch {
     /// row; 0 for null.
     public void readDoubles(Field field, double[] into, int from) {
         int stored = field.storedCount();
-        if (field.encoding() == DECIMALS) {
-            long[] digits = new long[stored];
-            PackedIntegers.read(bytes, field.at(), end, digits, 0, stored);
-            readDecimals(field, digits, stored, into, from);
-        } else if (field.encoding() == SHORT_DOUBLES) {
-            ShortDoubles.read(bytes, headsAt(field), stored, into, from);
-        } else if (field.encoding() == FLOATS) {
-            new ByteReader(bytes, field.at(), 4 * stored).floats(stored, into, from);
-        } else {
-            new ByteReader(bytes, field.at(), 8 * stored).doubles(stored, into, from);
+        switch (field.encoding()) {
+            case DECIMALS -> {
+                long[] digits = new long[stored];
+                PackedIntegers.read(bytes, field.at(), end, digits, 0, stored);
+                readDecimals(field, digits, stored, into, from);
+            }
+            case SHORT_DOUBLES -> ShortDoubles.read(bytes, headsAt(field), stored, into, from);
+            case FLOATS -> new ByteReader(bytes, field.at(), 4 * stored).floats(stored, into, from);
+            default -> new ByteReader(bytes, field.at(), 8 * stored).doubles(stored, into, from);
         }
         if (field.validity().isPresent()) {
             long[] words = field.validity().get();

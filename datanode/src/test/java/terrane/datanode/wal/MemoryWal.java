@@ -11,6 +11,7 @@ import terrane.engine.wal.Wal;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.Condition;
@@ -267,7 +268,7 @@ public final class MemoryWal implements Wal {
                     entries.add(new Entry(next, records.get((int) next.value())));
                     next = next.next();
                 }
-                return entries;
+                return Collections.unmodifiableList(entries);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 return List.of();

@@ -44,14 +44,11 @@ record Signature(String name, DuckDBColumnType result, DuckDBColumnType... param
     }
 
     private void writeInteger(DuckDBWritableVector out, long at, long value) {
-        if (result == DuckDBColumnType.UBIGINT) {
-            out.setUint64(at, new BigInteger(Long.toUnsignedString(value)));
-        } else if (result == DuckDBColumnType.UINTEGER) {
-            out.setUint32(at, value);
-        } else if (result == DuckDBColumnType.INTEGER) {
-            out.setInt(at, Math.toIntExact(value));
-        } else {
-            out.setLong(at, value);
+        switch (result) {
+            case UBIGINT -> out.setUint64(at, new BigInteger(Long.toUnsignedString(value)));
+            case UINTEGER -> out.setUint32(at, value);
+            case INTEGER -> out.setInt(at, Math.toIntExact(value));
+            default -> out.setLong(at, value);
         }
     }
 }

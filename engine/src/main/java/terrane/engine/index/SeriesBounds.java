@@ -8,6 +8,7 @@ import terrane.core.tags.TagSieve;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -95,7 +96,7 @@ public final class SeriesBounds {
             rest.flatMap(wider -> narrow(wider, label, true)).ifPresent(parts::add);
             rest = rest.flatMap(wider -> narrow(wider, label, false));
         }
-        return parts;
+        return Collections.unmodifiableList(parts);
     }
 
     private Optional<Search> narrow(Search search, String label, boolean isNegated) {

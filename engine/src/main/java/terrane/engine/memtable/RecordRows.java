@@ -7,6 +7,7 @@ import terrane.engine.merge.RowPlaces;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 
 /// Some rows of one record, and their places among sorted rows.
@@ -25,7 +26,7 @@ public record RecordRows(BatchColumns record, int[] rows, int[] places) {
         }
         int[] counts = new int[blocks.size()];
         all.forEach(each -> each.divide(blockRows, counts, blocks));
-        return blocks;
+        return Collections.unmodifiableList(blocks);
     }
 
     /// @param left zeros, also afterwards

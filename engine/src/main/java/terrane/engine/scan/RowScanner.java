@@ -32,6 +32,7 @@ import terrane.engine.series.SeriesSlice;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
@@ -175,7 +176,7 @@ public final class RowScanner implements AutoCloseable {
                 parts.add(new ScanPart(rowCount, arrow));
             }
         }
-        return parts;
+        return Collections.unmodifiableList(parts);
     }
 
     private <P> RowScan<P> open(

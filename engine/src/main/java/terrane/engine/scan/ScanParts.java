@@ -13,6 +13,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /// Splits the result of DuckDB into parts that fit into a message.
@@ -78,7 +79,7 @@ final class ScanParts {
                         .map(c -> Field.nullable(c.name(), StoredColumn.arrowType(c.type())))
                         .toList();
         cut(new VectorSchemaRoot(fields, rows.getFieldVectors(), rows.getRowCount()), parts);
-        return parts;
+        return Collections.unmodifiableList(parts);
     }
 
     private static void cut(VectorSchemaRoot rows, List<ScanPart> parts) throws IOException {

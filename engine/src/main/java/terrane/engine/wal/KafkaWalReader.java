@@ -17,6 +17,7 @@ import terrane.core.WalPartition;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
@@ -97,7 +98,7 @@ final class KafkaWalReader implements Wal.Reader {
             entries.add(new Wal.Entry(new WalOffset(record.offset()), value(record)));
         }
         position = new WalOffset(next.offset());
-        return entries;
+        return Collections.unmodifiableList(entries);
     }
 
     /// Terrane never writes a record without a value, but another program may.

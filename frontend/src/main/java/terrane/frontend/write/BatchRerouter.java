@@ -19,6 +19,7 @@ import terrane.frontend.write.WriteResult.Acknowledged;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -124,7 +125,7 @@ final class BatchRerouter {
         byPlace.forEach((place, own) ->
                 pieces.add(
                         piece(table.regionAt(place), own, cutter.encode(own.stream().toArray()))));
-        return pieces;
+        return Collections.unmodifiableList(pieces);
     }
 
     private Piece piece(RegionId region, BitSet own, byte[] bytes) {

@@ -18,6 +18,7 @@ import terrane.frontend.write.PartialWriteReport.RegionReport;
 import terrane.frontend.write.series.Numbering;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -376,7 +377,7 @@ public final class Inserter {
                 throw new IllegalStateException("sending to a region failed", e.getCause());
             }
         }
-        return results;
+        return Collections.unmodifiableList(results);
     }
 
     /// Sends the batches one after the other: rows with the same tags and time must reach the log

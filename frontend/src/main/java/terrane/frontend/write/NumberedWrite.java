@@ -18,6 +18,7 @@ import terrane.frontend.write.series.SeriesNumberCache.Scope;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -234,7 +235,7 @@ public final class NumberedWrite {
                     table.regionAt(place),
                     Arrays.stream(rows[place]).map(row -> tagged.fingerprints()[row]).toArray());
         }
-        return byRegion;
+        return Collections.unmodifiableMap(byRegion);
     }
 
     private Numbering wanted(RegionBatch batch, int[] rows) {

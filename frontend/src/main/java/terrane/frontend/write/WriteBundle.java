@@ -132,7 +132,7 @@ final class WriteBundle {
             bundle.hasNumbering |= keyed.hasNumbering();
         }
         all.removeIf(bundle -> bundle.members.size() < 2);
-        return all;
+        return Collections.unmodifiableList(all);
     }
 
     /// @return empty unless the region has one batch, for which nothing must be awaited

@@ -16,6 +16,7 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
@@ -141,7 +142,7 @@ public final class FormatUpgrade {
                             false));
         }
         obstacles.addAll(ofFrontends(status.nodes(), status.leadingFor(), clock.now()));
-        return obstacles;
+        return Collections.unmodifiableList(obstacles);
     }
 
     /// A metasrv that does not reply may come back with the older release, and could not read the

@@ -25,6 +25,7 @@ import terrane.metasrv.raft.CatalogStore;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -215,7 +216,7 @@ public final class RegionSupervisor implements DatanodeListener {
         leaders = List.copyOf(lossReasons.keySet());
         seen = leaderless.isEmpty() ? Optional.of(now) : Optional.empty();
         leaderless.sort(BY_PARTITION);
-        return leaderless;
+        return Collections.unmodifiableList(leaderless);
     }
 
     /// While the catalog stays the same, a leader is lost only after its leases have expired. So

@@ -94,7 +94,7 @@ public final class RetiredRegionSweeper {
 
     private static Map<TableId, List<RegionRecord>> withoutSnapshots(Catalog catalog) {
         if (catalog.retired().isEmpty()) {
-            return Map.of();
+            return new TreeMap<>();
         }
         var held =
                 catalog.snapshots().stream()

@@ -87,7 +87,7 @@ final class ArrowSpool {
             long to = bounds.get((int) ((i + 1) * ranges / count));
             readers.add(new ArrowStreamReader(open.read(schema, from, to), session.allocator()));
         }
-        return readers;
+        return Collections.unmodifiableList(readers);
     }
 
     /// Within a step, for rows that were spilled: some of their columns, where they lie.

@@ -14,6 +14,7 @@ import tools.jackson.databind.JsonNode;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -65,7 +66,7 @@ public final class QueryDescriber {
                         columns.add(new ResultColumn(rows.getString(1), rows.getString(2)));
                     }
                 }
-                return columns;
+                return Collections.unmodifiableList(columns);
             });
         } catch (TerraneException.Rejected | TerraneException.Corrupt e) {
             return List.of(); // as a frontend and a datanode report a mistake

@@ -168,23 +168,28 @@ public enum Accumulator {
         int at = step + steps;
         double known = state[step];
         state[step] += count;
-        if (this == SUM || this == AVG) {
-            double sum = state[at] + first;
-            state[at + steps] += Statistics.error(state[at], first, sum) + second;
-            state[at] = sum;
-            if (this == AVG) {
-                state[at + 2 * steps] += scaled;
+        switch (this) {
+            case SUM, AVG -> {
+                double sum = state[at] + first;
+                state[at + steps] += Statistics.error(state[at], first, sum) + second;
+                state[at] = sum;
+                if (this == AVG) {
+                    state[at + 2 * steps] += scaled;
+                }
             }
-        } else if (this == MIN || this == MAX) {
-            if (known == 0
-                    || Double.isNaN(state[at])
-                    || (this == MIN ? first < state[at] : first > state[at])) {
-                state[at] = first;
+            case MIN, MAX -> {
+                if (known == 0
+                        || Double.isNaN(state[at])
+                        || (this == MIN ? first < state[at] : first > state[at])) {
+                    state[at] = first;
+                }
             }
-        } else if (this == STDDEV || this == STDVAR) {
-            double delta = first - state[at];
-            state[at] += delta * (count / state[step]);
-            state[at + steps] += second + delta * (first - state[at]) * count;
+            case STDDEV, STDVAR -> {
+                double delta = first - state[at];
+                state[at] += delta * (count / state[step]);
+                state[at + steps] += second + delta * (first - state[at]) * count;
+            }
+            default -> {}
         }
     }
 

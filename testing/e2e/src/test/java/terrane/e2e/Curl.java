@@ -22,7 +22,7 @@ final class Curl {
         return answer.body();
     }
 
-    /// @param more options of `curl`
+    /// @param more options of the command
     /// @return status 0 if the connection was refused
     static Response request(String url, String... more) throws IOException, InterruptedException {
         var command = new ArrayList<>(List.of("curl", "-sS", "-m", "30", "-w", "\n%{http_code}"));

@@ -5,6 +5,7 @@ import terrane.core.scan.TimeRange;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 
@@ -53,7 +54,7 @@ final class TimeSlices {
                 && isWithin(first.from(), left.getFirst().to(), spanMax)) {
             slice.add(left.removeFirst());
         }
-        return slice;
+        return Collections.unmodifiableList(slice);
     }
 
     private static boolean isWithin(long from, long to, long span) {

@@ -39,13 +39,13 @@ final class CellBudget {
                 isQuoted = !isQuoted && at > 0 && in[at - 1] == '=';
             } else if (next == ',' || next == ' ') {
                 if (measurement < 0) {
-                    measurement = hash >>> -MEASUREMENT_BITS;
+                    measurement = hash >>> (Integer.SIZE - MEASUREMENT_BITS);
                     lines[measurement]++;
                 }
                 hash = measurement << Byte.SIZE;
             } else if (next == '=' && !isQuoted && measurement >= 0) {
-                names[measurement] += seen.get(hash >>> -NAME_BITS) ? 0 : 1;
-                seen.set(hash >>> -NAME_BITS);
+                names[measurement] += seen.get(hash >>> (Integer.SIZE - NAME_BITS)) ? 0 : 1;
+                seen.set(hash >>> (Integer.SIZE - NAME_BITS));
                 nulls--;
             } else {
                 hash = (hash + next) * 0x9E37_79B9;

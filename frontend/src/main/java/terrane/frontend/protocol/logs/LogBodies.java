@@ -14,6 +14,7 @@ import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.json.JsonMapper;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -66,7 +67,7 @@ public final class LogBodies {
         while (from < chars.length) {
             from = readJson(source, chars, from, isStrict, logs);
         }
-        return logs;
+        return Collections.unmodifiableList(logs);
     }
 
     /// Reads up to the end or a malformed log.

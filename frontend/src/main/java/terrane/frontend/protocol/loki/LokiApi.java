@@ -27,6 +27,7 @@ import tools.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -211,7 +212,7 @@ public record LokiApi(PipelineStore pipelines, LogWriter writer) {
                     source.check(field.getKey()),
                     source.check(value.isValueNode() ? value.asString("") : value.toString()));
         }
-        return texts;
+        return Collections.unmodifiableMap(texts);
     }
 
     /// Reads the labels of a stream once.

@@ -3,6 +3,7 @@ package terrane.frontend.protocol.postgres;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 
 /// Messages to a client, one behind the other. Numbers are big-endian.
@@ -113,7 +114,7 @@ final class MessageBuffer {
             }
             parts.add(new MessageBuffer().raw(bytes, from, to - from));
         }
-        return parts;
+        return Collections.unmodifiableList(parts);
     }
 
     /// The length of the message that begins there.

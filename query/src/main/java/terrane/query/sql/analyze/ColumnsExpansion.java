@@ -80,7 +80,7 @@ final class ColumnsExpansion {
                     .ifPresent(columns.get(i)::nameAs);
         }
         analysis.noteChange();
-        return columns;
+        return Collections.unmodifiableList(columns);
     }
 
     /// A condition must hold for all columns.
@@ -137,7 +137,7 @@ final class ColumnsExpansion {
             copies.add(copy);
         }
         analysis.noteChange();
-        return copies;
+        return Collections.unmodifiableList(copies);
     }
 
     private List<Field> described(Expr item, Expr star) {

@@ -1,6 +1,7 @@
 package terrane.query.sql.analyze;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -32,7 +33,7 @@ public record TypePart(int position, String name, SqlType type) {
                 parts.add(new TypePart(parts.size(), "", new SqlType(text)));
             }
         }
-        return parts;
+        return Collections.unmodifiableList(parts);
     }
 
     /// At the commas outside of quotes and parentheses.

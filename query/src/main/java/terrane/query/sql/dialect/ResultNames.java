@@ -6,6 +6,7 @@ import terrane.query.sql.lex.Token;
 import terrane.query.sql.lex.Token.Kind;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -98,7 +99,7 @@ public enum ResultNames {
                 first = at + 1;
             }
             if (isEnd) {
-                return items;
+                return Collections.unmodifiableList(items);
             }
         }
     }

@@ -9,6 +9,7 @@ import terrane.core.table.MergeMode;
 import tools.jackson.databind.json.JsonMapper;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.StringJoiner;
 import java.util.stream.Stream;
@@ -57,7 +58,7 @@ final class PgCatalogRows {
             }
         }
         places.add(time);
-        return places;
+        return Collections.unmodifiableList(places);
     }
 
     static Stream<VirtualRow> remarks(DescribedTable table) {

@@ -10,6 +10,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -122,7 +123,7 @@ public final class SelectNames {
                 groups.add(expression);
             }
         }
-        return groups;
+        return Collections.unmodifiableList(groups);
     }
 
     public static boolean hasAggregate(JsonNode node, FunctionKinds functions) {

@@ -1,6 +1,7 @@
 package terrane.query.sql.cut.text;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -84,7 +85,7 @@ final class RegexPatterns {
                 choices.addAll(sequence(/* isOutermost= */ false));
             } while (take('|'));
             isUnknown |= !take(')');
-            return choices;
+            return Collections.unmodifiableList(choices);
         }
         if (take(ASSERTION)) {
             return inexact(List.of(""));
