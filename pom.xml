@@ -514,7 +514,7 @@
         <artifactId>xz</artifactId>
         <version>${xz.version}</version>
       </dependency>
-      <!-- Reads ORC. Instead of Hadoop's client (50 MB), the next five (16 MB) are all that it loads for a local file. -->
+      <!-- Reads ORC. Instead of Hadoop's client (50 MB), the next six (16 MB) are all that it loads for a local file. -->
       <dependency>
         <groupId>org.apache.orc</groupId>
         <artifactId>orc-core</artifactId>
@@ -533,6 +533,17 @@
       <dependency>
         <groupId>org.apache.hadoop</groupId>
         <artifactId>hadoop-common</artifactId>
+        <version>${hadoop.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.hadoop</groupId>
+        <artifactId>hadoop-auth</artifactId>
         <version>${hadoop.version}</version>
         <exclusions>
           <exclusion>

@@ -45,8 +45,6 @@ public final class ComputedResult implements AutoCloseable {
     }
 
     /// Runs a query whose rows DuckDB hands over as it computes them.
-    ///
-    /// @throws SQLException which [DuckErrors#lacksReason] if the query fails before its first rows
     public static ComputedResult streamed(DuckSession session, String sql)
             throws SQLException, IOException {
         return of(session, session.streamingStatement(), sql);

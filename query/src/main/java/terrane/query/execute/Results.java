@@ -1,8 +1,6 @@
 package terrane.query.execute;
 
-import terrane.core.TerraneException;
 import terrane.duckdb.ComputedResult;
-import terrane.duckdb.DuckErrors;
 import terrane.duckdb.DuckSession;
 import terrane.query.result.RowSink;
 
@@ -19,13 +17,7 @@ final class Results {
     private static final Pattern MULTIPLYING =
             Pattern.compile("JOIN| , |RECURSIVE|(?:unnest|range|generate_series)\"?\\(");
 
-    /// Readies the relations of a query for a second run.
-    interface Rewind {
-        void run() throws InterruptedException;
-    }
-
     private final DuckSession session;
-    private final Rewind rewind;
     private final BooleanSupplier isWanted;
     private final RowSink sink;
 
@@ -33,9 +25,8 @@ final class Results {
     private boolean hasNewRows;
 
     /// @param isWanted is asked when a result is computed
-    Results(DuckSession session, Rewind rewind, BooleanSupplier isWanted, RowSink sink) {
+    Results(DuckSession session, BooleanSupplier isWanted, RowSink sink) {
         this.session = session;
-        this.rewind = rewind;
         this.isWanted = isWanted;
         this.sink = sink;
     }
@@ -60,15 +51,7 @@ final class Results {
     }
 
     private Optional<ComputedResult> streamed(String sql) throws InterruptedException {
-        try {
-            return session.run(() -> begin(ComputedResult.streamed(session, sql)));
-        } catch (TerraneException.Rejected e) {
-            if (!DuckErrors.lacksReason(e.getCause())) {
-                throw e;
-            }
-            rewind.run();
-            return buffered(sql);
-        }
+        return session.run(() -> begin(ComputedResult.streamed(session, sql)));
     }
 
     /// A small result takes only this one step.
