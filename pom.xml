@@ -47,7 +47,8 @@
     <azure-blob.version>12.37.3</azure-blob.version>
     <!-- Asks for the same azure-core as azure-storage-blob. -->
     <azure-http.version>1.4.0</azure-http.version>
-    <duckdb.version>2.0.1.0</duckdb.version>
+    <!-- 2.0.1 would break statements of users: see decision 0151. -->
+    <duckdb.version>2.0.0.1</duckdb.version>
     <!-- As the driver calls it; other machines than this one in the profiles below. -->
     <duckdb.library>libduckdb_java.so_linux_amd64</duckdb.library>
     <elasticsearch.version>9.5.7</elasticsearch.version>

@@ -101,3 +101,7 @@ SELECT current_date = now()::DATE, today() = current_date;
 
 DELETE FROM edge WHERE ts::DATE = '2024-03-01';
 affected: 0
+
+-- Replies count a time in its unit, so the unit of an average must stay.
+SELECT typeof(avg(ts::TIMESTAMP(3))) = typeof(min(ts::TIMESTAMP)), typeof(avg(ts::DATE)) = typeof(min(ts::TIMESTAMP)) FROM edge;
+| true | true |

@@ -45,6 +45,8 @@ public final class ComputedResult implements AutoCloseable {
     }
 
     /// Runs a query whose rows DuckDB hands over as it computes them.
+    ///
+    /// @throws SQLException which [DuckErrors#lacksReason] if the query fails before its first rows
     public static ComputedResult streamed(DuckSession session, String sql)
             throws SQLException, IOException {
         return of(session, session.streamingStatement(), sql);

@@ -23,7 +23,8 @@ public enum DuckErrors {
 
     private static final Duration RETRY_AFTER = Duration.ofMillis(200);
 
-    /// What DuckDB's driver says if it has neither a result nor an error.
+    /// DuckDB's driver says only this if a query whose result is streamed fails before its first
+    /// rows.
     private static final String NO_REASON = "Invalid result set";
 
     /// How Arrow wraps an error that comes after the first rows.
@@ -102,6 +103,12 @@ public enum DuckErrors {
 
     private static TerraneException translated(String message, Exception cause) {
         return new TerraneException.Rejected(code(message), text(message), cause);
+    }
+
+    /// Whether the driver has dropped the reason why a streamed query failed.
+    public static boolean lacksReason(@Nullable Throwable failure) {
+        return failure instanceof SQLException
+                && String.valueOf(failure.getMessage()).endsWith(NO_REASON);
     }
 
     /// The error of DuckDB within a failure to read its result, if there is one.

@@ -13,7 +13,7 @@ import java.sql.SQLException;
 import java.util.List;
 
 class DuckInstancesTest {
-    /// DuckDB 2.0.0 fails within itself unless an optimizer is off.
+    /// DuckDB 2.0 fails within itself unless an optimizer is off.
     private static final String WINDOW =
             "SELECT count(*) FROM (SELECT host, sum(m) OVER (PARTITION BY host) AS w FROM t QUALIFY"
                     + " w <> a)";
@@ -22,12 +22,10 @@ class DuckInstancesTest {
 
     @Test
     void aFaultOfDuckDbEndsOnlyItsStatement() throws SQLException {
-        String url = "jdbc:duckdb:" + folder.resolve("faulty.db");
-        try (var connection = DriverManager.getConnection(url, DuckInstances.properties(limits()));
-                var statement = connection.createStatement()) {
+        try (var connection =
+                DriverManager.getConnection("jdbc:duckdb:", DuckInstances.properties(limits()))) {
             createTable(connection);
-            statement.execute("SET debug_checkpoint_abort = 'before_header'");
-            assertThatThrownBy(() -> statement.execute("CHECKPOINT")).hasMessageContaining("FATAL");
+            assertThatThrownBy(() -> number(connection, WINDOW)).hasMessageContaining("INTERNAL");
             assertThat(number(connection, "SELECT count(*) FROM t")).isEqualTo(100);
         }
     }

@@ -59,7 +59,7 @@ public final class CutExecutor {
             var pairs = new PairedRows(session, relations, sink::note);
             var merges = new MergeJoins(session, relations, sink::note);
             String sql = pairs.withBands(merges.apply(pairs.withNearestJoins(select.sql())));
-            var results = new Results(session, source::isExact, sink);
+            var results = new Results(session, () -> relations.prepare(sql), source::isExact, sink);
             return relations.run(sql, rest -> session.withEnoughMemory(_ -> results.read(rest)));
         } catch (TerraneException.Rejected e) {
             if (source.isExact()) {

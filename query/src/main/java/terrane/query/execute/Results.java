@@ -1,6 +1,8 @@
 package terrane.query.execute;
 
+import terrane.core.TerraneException;
 import terrane.duckdb.ComputedResult;
+import terrane.duckdb.DuckErrors;
 import terrane.duckdb.DuckSession;
 import terrane.query.result.RowSink;
 
@@ -17,7 +19,13 @@ final class Results {
     private static final Pattern MULTIPLYING =
             Pattern.compile("JOIN| , |RECURSIVE|(?:unnest|range|generate_series)\"?\\(");
 
+    /// Readies the relations of a query for a second run.
+    interface Rewind {
+        void run() throws InterruptedException;
+    }
+
     private final DuckSession session;
+    private final Rewind rewind;
     private final BooleanSupplier isWanted;
     private final RowSink sink;
 
@@ -25,8 +33,9 @@ final class Results {
     private boolean hasNewRows;
 
     /// @param isWanted is asked when a result is computed
-    Results(DuckSession session, BooleanSupplier isWanted, RowSink sink) {
+    Results(DuckSession session, Rewind rewind, BooleanSupplier isWanted, RowSink sink) {
         this.session = session;
+        this.rewind = rewind;
         this.isWanted = isWanted;
         this.sink = sink;
     }
@@ -51,7 +60,15 @@ final class Results {
     }
 
     private Optional<ComputedResult> streamed(String sql) throws InterruptedException {
-        return session.run(() -> begin(ComputedResult.streamed(session, sql)));
+        try {
+            return session.run(() -> begin(ComputedResult.streamed(session, sql)));
+        } catch (TerraneException.Rejected e) {
+            if (!DuckErrors.lacksReason(e.getCause())) {
+                throw e;
+            }
+            rewind.run();
+            return buffered(sql);
+        }
     }
 
     /// A small result takes only this one step.

@@ -65,7 +65,7 @@ public final class SelectExecutor {
         try (var session = database.session(deadline)) {
             var relations = load(session, plan, tables, source, virtual);
             String sql = new MergeJoins(session, relations, sink::note).apply(plan.sql());
-            var results = new Results(session, () -> true, sink);
+            var results = new Results(session, () -> relations.prepare(sql), () -> true, sink);
             var _ = relations.run(sql, results::read);
         }
     }
@@ -84,7 +84,9 @@ public final class SelectExecutor {
         try (var session = database.session(deadline)) {
             session.run(() -> makeEmpty(session, plan) && bind(session, select));
             add(session, DistributedSelect.RESULTS, results);
-            var _ = new Results(session, () -> true, sink).read(select.frontendSql().orElseThrow());
+            var _ =
+                    new Results(session, () -> {}, () -> true, sink)
+                            .read(select.frontendSql().orElseThrow());
         }
     }
 

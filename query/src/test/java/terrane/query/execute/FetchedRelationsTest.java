@@ -100,7 +100,12 @@ class FetchedRelationsTest {
     void aFailureAtTheEndOfAStreamHasItsReason() throws Exception {
         String sql = "SELECT sum(if(n = 1099999, 'x', '1')::INT) FROM temp.main.r";
         try (var query = new Query(MANY)) {
-            var results = new Results(query.session, () -> true, new CollectedRows());
+            var results =
+                    new Results(
+                            query.session,
+                            () -> query.relations.prepare(sql),
+                            () -> true,
+                            new CollectedRows());
 
             assertThatThrownBy(() -> query.relations.run(sql, results::read))
                     .hasMessageStartingWith("Could not convert string 'x'");

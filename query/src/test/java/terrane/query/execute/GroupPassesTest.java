@@ -102,7 +102,7 @@ class GroupPassesTest {
     private static List<String> answer(DuckSession session, String sql)
             throws InterruptedException {
         var rows = new CollectedRows();
-        var _ = new Results(session, () -> true, rows).read(sql);
+        var _ = new Results(session, () -> {}, () -> true, rows).read(sql);
         return Stream.concat(Stream.of(rows.result().columns()), rows.result().rows().stream())
                 .map(Object::toString)
                 .sorted()

@@ -24,6 +24,7 @@ import terrane.query.result.RowSink;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
 
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ResultsTest {
@@ -49,7 +50,7 @@ class ResultsTest {
         var sink = new Counting();
         try (var session = session()) {
             assertThat(
-                            new Results(session, () -> true, sink)
+                            new Results(session, () -> {}, () -> true, sink)
                                     .read(
                                             "SELECT i, i::TEXT, [i, NULL] FROM range(%d) r(i)"
                                                     .formatted(count)))
@@ -65,7 +66,7 @@ class ResultsTest {
         var sink = new Counting();
         try (var session = session()) {
             var _ =
-                    new Results(session, () -> true, sink)
+                    new Results(session, () -> {}, () -> true, sink)
                             .read("SELECT i, repeat(i::TEXT, 500) FROM range(10000) r(i)");
         }
         assertThat(sink.rowCount).isEqualTo(10_000);
@@ -79,7 +80,7 @@ class ResultsTest {
         try (var session = session();
                 var _ = database.allocator().buffer(1 << 28);
                 var _ = database.allocator().buffer(14 << 24)) {
-            var results = new Results(session, () -> true, new Counting());
+            var results = new Results(session, () -> {}, () -> true, new Counting());
 
             assertThatThrownBy(() -> results.read(sql))
                     .hasMessageContaining("too many long values");
@@ -91,8 +92,9 @@ class ResultsTest {
     @ValueSource(ints = {0, 4_999_999})
     void aFailureHasItsReasonAndComesBeforeAnyRow(int row) {
         var sink = new Counting();
+        var rewinds = new AtomicInteger();
         try (var session = session()) {
-            var results = new Results(session, () -> true, sink);
+            var results = new Results(session, rewinds::incrementAndGet, () -> true, sink);
 
             assertThatThrownBy(() -> results.read(FAILING.formatted(row)))
                     .isInstanceOfSatisfying(
@@ -101,13 +103,14 @@ class ResultsTest {
                     .hasMessageStartingWith("Could not convert string 'x' to INT64");
         }
         assertThat(sink.hasBegun).isFalse();
+        assertThat(rewinds).hasValue(row == 0 ? 1 : 0);
     }
 
     @Test
     void afterAnUnwantedResultOtherQueriesTellTheirReasons() throws Exception {
         var sink = new Counting();
         try (var session = session()) {
-            assertThat(new Results(session, () -> false, sink).read("FROM range(900000)"))
+            assertThat(new Results(session, () -> {}, () -> false, sink).read("FROM range(900000)"))
                     .isFalse();
 
             assertThatThrownBy(() ->
@@ -123,7 +126,7 @@ class ResultsTest {
     void aSerialSessionThatLacksMemoryGoesOnWithAll() throws Exception {
         var sink = new Counting();
         try (var session = database.serialSession(deadline())) {
-            var results = new Results(session, () -> true, sink);
+            var results = new Results(session, () -> {}, () -> true, sink);
             var _ =
                     session.withEnoughMemory(_ ->
                             results.read("SELECT i FROM range(2000000) r(i) ORDER BY i::DOUBLE"));

@@ -29,15 +29,12 @@ public record FunctionKinds(
     /// A macro with one of these reads tables, the clock or the session.
     private static final Pattern STATE = Pattern.compile("select|current_|localtime");
 
-    /// Our macros, which are not internal, are pure. Those of DuckDB may hide an aggregate. A form
-    /// of `+` or `date_trunc` that reads the time zone is consistent only within a query, but all
-    /// our instances have the same zone. A function that reads the clock has no other form.
+    /// Our macros, which are not internal, are pure. Those of DuckDB may hide an aggregate.
     private static final String QUERY =
             """
             SELECT function_name, bool_or(function_type = 'aggregate'),
-              bool_and(function_type = 'scalar' AND stability <> 'VOLATILE'
-                OR function_type = 'macro' AND NOT internal)
-                AND bool_or(function_type = 'macro' OR stability = 'CONSISTENT'),
+              bool_and(function_type = 'scalar' AND stability = 'CONSISTENT'
+                OR function_type = 'macro' AND NOT internal),
                 string_agg(DISTINCT lower(array_to_string(parameters, ',')), ';')
                     FILTER (varargs IS NULL),
               CASE WHEN bool_and(function_type = 'macro')

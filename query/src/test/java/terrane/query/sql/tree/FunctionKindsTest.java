@@ -21,7 +21,7 @@ class FunctionKindsTest {
                     .contains("nullif", "if", "split_part", "date_add", "fdiv", "fmod")
                     .contains("days_in_month", "list_max", "array_pop_back", "round_even")
                     .contains("+", "-", "date_trunc", "time_bucket", "strftime", "timezone")
-                    .doesNotContain("now", "today", "current_localtimestamp", "age", "random")
+                    .doesNotContain("now", "today", "age", "random")
                     .doesNotContain("geomean", "wavg", "json_group_array", "generate_subscripts")
                     .doesNotContain("ago", "pg_sleep", "pg_postmaster_start_time");
         }
