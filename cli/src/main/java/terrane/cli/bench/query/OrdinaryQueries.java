@@ -87,6 +87,13 @@ public final class OrdinaryQueries {
               (hostname)) GROUP BY idle
             chosen-hosts: WITH busy AS (SELECT * FROM %1$s WHERE hostname IN (SELECT hostname FROM \
               %1$s WHERE usage_user > 99)) SELECT region, avg(usage_system) FROM busy GROUP BY 1
+            joined-union: SELECT idle, side, avg(usage) FROM (SELECT 'user' AS side, hostname, \
+              usage_user AS usage FROM %1$s UNION ALL SELECT 'system', hostname, usage_system FROM \
+              %1$s) JOIN (SELECT hostname, max(usage_idle) // 10 AS idle FROM %1$s GROUP BY 1) \
+              USING (hostname) GROUP BY ALL
+            newest-of-union: SELECT DISTINCT ON (hostname) hostname, usage_user FROM (FROM %1$s \
+              WHERE usage_idle > 50 UNION ALL BY NAME SELECT * EXCLUDE (rack) FROM %1$s WHERE \
+              usage_idle <= 50) ORDER BY hostname, greptime_timestamp DESC
             far-page: SELECT * FROM %1$s ORDER BY greptime_timestamp, hostname LIMIT 100 OFFSET \
               1000000
             sorted-page: SELECT * FROM %1$s ORDER BY usage_user DESC, greptime_timestamp, hostname \

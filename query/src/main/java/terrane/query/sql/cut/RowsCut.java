@@ -161,7 +161,7 @@ final class RowsCut {
         unless(count.isPresent(), "it needs all of its rows");
         if (!isEachKept(conditions)
                 && !source.isFilled()
-                && ofTags.isEmpty()
+                && keys.size() == all.size()
                 && count.orElseThrow() <= TopGuess.NEEDED_MAX) {
             boolean isNarrowed =
                     isEachKept(List.of())
@@ -325,8 +325,14 @@ final class RowsCut {
             Stream<JsonNode> orders, Function<JsonNode, Expr> valueOf, List<Expr> groups) {
         var fixed = groups.stream().map(Expr::unnamed).toList();
         return orders.filter(order -> !fixed.contains(valueOf.apply(order).unnamed()))
+                .filter(order -> !isConstant(valueOf.apply(order)))
                 .map(order -> key(order, valueOf.apply(order)))
                 .toList();
+    }
+
+    /// As the column by which a union tells its branches apart.
+    private boolean isConstant(Expr key) {
+        return !key.has(Kind.COLUMN_REF) && Trees.isStable(key, scope.functions());
     }
 
     /// @param groups resolved. The scan's groups may be finer

@@ -27,8 +27,11 @@ import terrane.query.sql.cut.subquery.InnerOrder;
 import terrane.query.sql.cut.subquery.RepeatedNames;
 import terrane.query.sql.cut.subquery.SemiJoins;
 import terrane.query.sql.cut.subquery.SubqueryMerge;
-import terrane.query.sql.cut.subquery.UnionGroups;
 import terrane.query.sql.cut.subquery.UnusedColumns;
+import terrane.query.sql.cut.union.UnionColumns;
+import terrane.query.sql.cut.union.UnionFirstRows;
+import terrane.query.sql.cut.union.UnionGroups;
+import terrane.query.sql.cut.union.UnionJoins;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.KnownTrees;
 import terrane.query.sql.tree.QueryNode;
@@ -105,18 +108,19 @@ public final class SelectCutter {
                 hasKnownNames(root) || !describer.columns(root.copy()).isEmpty(),
                 "DuckDB refuses it");
         inline(root.node(), CommonTables.NONE, tree);
-        readOnce = CommonTables.readOnce(root);
-        // A piece may need a second one that lists its tags.
-        spareMentions = CutParts.PIECES_MAX / 2 - RelationNode.tablesWithin(tree).size();
-        cutQuery(
-                root,
+        var scope =
                 new CutScope(
                         binder,
                         CommonTables.NONE,
                         describer::columns,
                         now,
                         ability,
-                        new HashMap<>()));
+                        new HashMap<>());
+        UnionColumns.rewriteAll(root.node(), scope);
+        readOnce = CommonTables.readOnce(root);
+        // A piece may need a second one that lists its tags.
+        spareMentions = CutParts.PIECES_MAX / 2 - RelationNode.tablesWithin(tree).size();
+        cutQuery(root, scope);
         return parts.assemble(root, binder, describer::print);
     }
 
@@ -255,13 +259,15 @@ public final class SelectCutter {
         WindowTotals.apply(select, scans, scope);
         JoinedWindows.apply(select, scans, scope, rows -> WindowRewrite.apply(rows, scans, scope));
         WindowRewrite.applyToGroups(select, scans, scope);
-        var order = new InnerOrder(select, scans, scope);
+        var order = new InnerOrder(select, scope);
         order.removeUnused();
         SubqueryMerge.apply(select, scans, scope);
         new InnerConditions(select, scans, scope).move();
+        spareMentions -= UnionJoins.apply(select, scans, scope, spareMentions);
         UnionGroups.apply(select, scans, scope);
         UnusedColumns.remove(select, scans, binder);
         order.passLimit();
+        UnionFirstRows.apply(select, scans, scope);
         if (ability.dividesAggregates() && !parts.narrows(select.from())) {
             spareMentions -= AggregateBranches.divide(select, scans, scope, spareMentions);
         }

@@ -65,7 +65,8 @@ public record CutScope(
                 .filter(names -> !names.isEmpty());
     }
 
-    private List<ResultColumn> columnsAlone(QueryNode subquery) {
+    /// @return none if it uses a column of a query around it
+    public List<ResultColumn> columnsAlone(QueryNode subquery) {
         return subqueries.columns(commonTables.around(subquery.copy()));
     }
 
@@ -78,6 +79,16 @@ public record CutScope(
                         .noneMatch(Expr::isNull)
                 && !hasCollation(query)
                 && typeAlone(query).isPresent();
+    }
+
+    /// Whether a type, as DuckDB calls it, has neither parts nor a list of values.
+    public static boolean isPlain(String type) {
+        return type.matches("[A-Z_ ]+(\\([0-9, ]+\\))?");
+    }
+
+    /// @param type as DuckDB calls it
+    public Expr cast(Expr value, String type) {
+        return Trees.copy(binder.parse("CAST(x AS %s)".formatted(type))).withChild(value);
     }
 
     public boolean hasCollation(QueryNode query) {

@@ -103,9 +103,11 @@ public final class RowNumbers {
 
     /// The greatest number that the statement keeps of a SELECT's one window.
     public static Optional<Long> bound(Expr window, QueryNode select, FlatRelation relation) {
-        if (isHidden(window, relation)) {
-            return Optional.empty();
-        }
+        return bound(window, select).filter(_ -> !isHidden(window, relation));
+    }
+
+    /// The same, if no column has the window's alias as its name.
+    public static Optional<Long> bound(Expr window, QueryNode select) {
         return greatest(testsWithin(window, select))
                 .or(() ->
                         Optional.of(window.node().path(BOUND))

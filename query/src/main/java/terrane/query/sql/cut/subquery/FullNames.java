@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 /// Writes a SELECT so that further relations in its FROM clause change no meaning: without stars
 /// and USING, and with the relation before each column. Only a name that is also an alias stays
 /// bare.
-final class FullNames {
+public final class FullNames {
     private final QueryNode select;
     private final Map<String, TableScan> scans;
     private final CutScope scope;
@@ -47,7 +47,7 @@ final class FullNames {
     /// @param select a copy, which is changed
     /// @param taken names in lower case that its relations must give up
     /// @throws OtherQueryException if that is not possible
-    static void apply(
+    public static void apply(
             QueryNode select, Set<String> taken, Map<String, TableScan> scans, CutScope scope) {
         new FullNames(select, scans, scope).rewrite(taken);
     }
@@ -66,7 +66,7 @@ final class FullNames {
     }
 
     /// Those of all clauses but FROM, without the `ALL` of ORDER BY.
-    static List<Expr> expressions(QueryNode select) {
+    public static List<Expr> expressions(QueryNode select) {
         return Stream.of(Trees.results(select), select.groups(), Trees.conjuncts(select))
                 .flatMap(List::stream)
                 .filter(each -> !SelectNames.isAll(each.node()) || isItem(each, select))

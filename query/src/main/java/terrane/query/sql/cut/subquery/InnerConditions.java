@@ -1,12 +1,14 @@
 package terrane.query.sql.cut.subquery;
 
 import terrane.query.plan.TableScan;
+import terrane.query.result.QueryResult.ResultColumn;
 import terrane.query.sql.cut.relation.CutScope;
 import terrane.query.sql.cut.relation.FlatRelation;
 import terrane.query.sql.cut.relation.FromColumns;
 import terrane.query.sql.cut.relation.JoinTree;
 import terrane.query.sql.cut.relation.Projection;
 import terrane.query.sql.cut.relation.Trees;
+import terrane.query.sql.narrow.Nulls;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.Expr.Kind;
 import terrane.query.sql.tree.QueryNode;
@@ -69,7 +71,13 @@ public final class InnerConditions {
         }
         var moved = new ArrayList<Expr>();
         for (var branch : branches) {
-            below(condition, leaf, branch, branches).ifPresent(moved::add);
+            // Where a branch lacks a column, it has NULL, with which a scan does not compute.
+            below(condition, leaf, branch, branches)
+                    .map(each ->
+                            new Nulls(_ -> false).fails(each)
+                                    ? scope.binder().parse("false")
+                                    : each)
+                    .ifPresent(moved::add);
         }
         if (moved.size() == branches.size() && Trees.parts(condition).allMatch(scope::isPure)) {
             for (int i = 0; i < moved.size(); i++) {
@@ -88,9 +96,35 @@ public final class InnerConditions {
                 expression,
                 name ->
                         place(name.path(), leaf, branches.getFirst())
-                                .filter(place -> hasOneType(place, branches))
-                                .flatMap(place -> branch.valueAt(place, scope))
-                                .filter(value -> dividesRows(value, branch)));
+                                .flatMap(place -> value(place, leaf, branch, branches)));
+    }
+
+    /// A union casts the values of its branches, and may tell these apart by a constant.
+    private Optional<Expr> value(
+            int place, RelationNode leaf, Projection branch, List<Projection> branches) {
+        var column = branch.valueAt(place, scope).filter(value -> dividesRows(value, branch));
+        if (branches.size() == 1) {
+            return column;
+        }
+        var own = Optional.of(branch.values().get(place));
+        var constant = own.filter(value -> isConstant(value) && needsRows(branch.select()));
+        return commonType(place, leaf, branches)
+                .flatMap(type ->
+                        column.filter(_ -> ownType(place, branch).equals(Optional.of(type)))
+                                .or(() ->
+                                        column.or(() -> constant.map(Trees::copy))
+                                                .filter(_ -> CutScope.isPlain(type))
+                                                .map(value -> scope.cast(value, type))));
+    }
+
+    private boolean isConstant(Expr value) {
+        return !value.has(Kind.COLUMN_REF) && Trees.isStable(value, scope.functions());
+    }
+
+    /// Whether a SELECT has no row if its WHERE keeps none, and a condition there comes as early as
+    /// one around it.
+    private boolean needsRows(QueryNode query) {
+        return !Trees.isAggregating(query, scope.functions()) && takesConditions(query);
     }
 
     private Optional<Integer> place(List<String> name, RelationNode leaf, Projection first) {
@@ -101,24 +135,29 @@ public final class InnerConditions {
         return first.place(name.getLast()).filter(_ -> mayBeOwn);
     }
 
-    /// A union casts the values of its branches.
-    private boolean hasOneType(int place, List<Projection> branches) {
-        if (branches.size() == 1) {
-            return true;
+    /// That of a union's column. With three types, a union within it could cast a value twice.
+    private Optional<String> commonType(int place, RelationNode leaf, List<Projection> branches) {
+        var columns = scope.columnsAlone(QueryNode.allOf(leaf));
+        if (columns.size() <= place || scope.hasCollation(leaf.query())) {
+            return Optional.empty();
         }
-        var types =
+        var common = Optional.of(columns.get(place).type());
+        var others =
                 branches.stream()
-                        .map(branch ->
-                                QueryNode.select(
-                                        List.of(Trees.copy(branch.values().get(place))),
-                                        branch.select().from()))
-                        .map(query ->
-                                Optional.of(query)
-                                        .filter(scope::canShare)
-                                        .flatMap(scope::typeAlone))
+                        .filter(branch -> !branch.values().get(place).isNull())
+                        .map(branch -> ownType(place, branch))
+                        .filter(type -> !type.equals(common))
                         .distinct()
                         .toList();
-        return types.size() == 1 && types.getFirst().isPresent();
+        return common.filter(
+                _ -> others.size() < 2 && others.stream().allMatch(Optional::isPresent));
+    }
+
+    private Optional<String> ownType(int place, Projection branch) {
+        return scope.columnsAlone(branch.select()).stream()
+                .skip(place)
+                .findFirst()
+                .map(ResultColumn::type);
     }
 
     /// Whether a SELECT keeps rows with different values apart. A selected value that is no
@@ -150,17 +189,21 @@ public final class InnerConditions {
                                         .toList())
                         .map(keys ->
                                 keys.stream().filter(key -> !Trees.hasAlias(key, query)).toList());
-        // A collation joins different texts.
         return hasOneGrouping
-                && !scope.hasCollation(query)
+                && takesConditions(query)
+                && Stream.concat(windows, distinctOn)
+                        .allMatch(keys -> isOfKeys(value, keys, branch.from()));
+    }
+
+    /// A collation joins different texts.
+    private boolean takesConditions(QueryNode query) {
+        return !scope.hasCollation(query)
                 && !query.node().has("sample")
                 && query.node()
                         .path("modifiers")
                         .valueStream()
                         .map(modifier -> modifier.path("type").asString(""))
-                        .allMatch(type -> type.matches("(ORDER|DISTINCT)_MODIFIER"))
-                && Stream.concat(windows, distinctOn)
-                        .allMatch(keys -> isOfKeys(value, keys, branch.from()));
+                        .allMatch(type -> type.matches("(ORDER|DISTINCT)_MODIFIER"));
     }
 
     private static boolean isOfKeys(Expr value, List<Expr> keys, FromColumns from) {

@@ -1,22 +1,14 @@
 package terrane.query.sql.cut.subquery;
 
-import terrane.query.plan.TableScan;
 import terrane.query.sql.cut.relation.CutScope;
-import terrane.query.sql.cut.relation.Projection;
 import terrane.query.sql.cut.relation.Trees;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.Expr.Kind;
 import terrane.query.sql.tree.QueryNode;
 import terrane.query.sql.tree.RelationNode;
 
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
-
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 
 /// Adjusts ORDER BY and LIMIT of the one subquery or view that a SELECT reads to what the SELECT
 /// needs. Tools for reports wrap their users' queries in this way.
@@ -41,12 +33,10 @@ public final class InnerOrder {
                     "quantile_cont");
 
     private final QueryNode select;
-    private final Map<String, TableScan> scans;
     private final CutScope scope;
 
-    public InnerOrder(QueryNode select, Map<String, TableScan> scans, CutScope scope) {
+    public InnerOrder(QueryNode select, CutScope scope) {
         this.select = select;
-        this.scans = scans;
         this.scope = scope;
     }
 
@@ -72,8 +62,8 @@ public final class InnerOrder {
                 || Trees.isPure(part, scope.functions());
     }
 
-    /// Gives the subquery the LIMIT of a SELECT that takes its first rows as they come, and each
-    /// branch of UNION ALL the ORDER BY too. Call this after the conditions have moved.
+    /// Gives the subquery the LIMIT of a SELECT that takes its first rows as they come. Call this
+    /// after the conditions have moved.
     public void passLimit() {
         boolean takesFirstRows =
                 readsSubquery()
@@ -92,36 +82,7 @@ public final class InnerOrder {
         var query = select.from().query();
         if (!select.isOrdered() && modifiers(query).equals(List.of("ORDER_MODIFIER"))) {
             Trees.limit(query, count.get());
-        } else if (isUnionOfAll(query)) {
-            var inner = new InnerConditions(select, scans, scope);
-            var branches = inner.branches(select.from());
-            for (var branch : branches) {
-                if (modifiers(branch.select()).isEmpty()
-                        && order(
-                                branch, key -> inner.below(key, select.from(), branch, branches))) {
-                    Trees.limit(branch.select(), count.get());
-                }
-            }
         }
-    }
-
-    /// Gives a branch the order of the SELECT, if it can.
-    private boolean order(Projection branch, Function<Expr, Optional<Expr>> below) {
-        var order = Trees.modifier(select, "ORDER_MODIFIER").map(JsonNode::deepCopy);
-        for (var each : order.stream().flatMap(all -> all.path("orders").valueStream()).toList()) {
-            var key = Expr.of(each.path("expression"));
-            var value =
-                    Optional.of(key)
-                            .filter(_ -> key.has(Kind.COLUMN_REF) && !Trees.hasAlias(key, select))
-                            .flatMap(below)
-                            .filter(found -> !Trees.hasAlias(found, branch.select()));
-            if (value.isEmpty()) {
-                return false;
-            }
-            ((ObjectNode) each).set("expression", value.get().node());
-        }
-        order.ifPresent(branch.select().node().withArray("modifiers")::add);
-        return true;
     }
 
     public static boolean isUnionOfAll(QueryNode query) {

@@ -5,6 +5,7 @@ import terrane.query.plan.TableScan;
 import terrane.query.sql.cut.relation.CutScope;
 import terrane.query.sql.cut.relation.FlatRelation;
 import terrane.query.sql.cut.relation.JoinTree;
+import terrane.query.sql.cut.relation.Projection;
 import terrane.query.sql.cut.relation.SizeGuess;
 import terrane.query.sql.cut.relation.Trees;
 import terrane.query.sql.tree.Expr;
@@ -16,23 +17,41 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Chooses the subquery of a FROM clause for a [SubqueryMerge]. In a join that is the one which
-/// seems to have the readings: the others filter its scan better as they are.
-record MergeChoice(QueryNode select, Map<String, TableScan> scans, CutScope scope) {
+/// Chooses the subquery of a FROM clause for a [SubqueryMerge], or the union that gets its joins.
+/// In a join that is the one which seems to have the readings: the others filter its scan better as
+/// they are.
+public record MergeChoice(QueryNode select, Map<String, TableScan> scans, CutScope scope) {
     /// @return its place among the relations that the joins [keep][JoinTree#kept]
     Optional<Integer> place() {
+        return place(this::mayGain);
+    }
+
+    /// The same for a UNION ALL.
+    public Optional<Integer> placeOfUnion() {
+        return place(MergeChoice::isUnion);
+    }
+
+    private static boolean isUnion(RelationNode leaf) {
+        return leaf.kind() == RelationNode.Kind.SUBQUERY
+                && leaf.columnNames().isEmpty()
+                && !leaf.node().has("sample")
+                && InnerOrder.isUnionOfAll(leaf.query());
+    }
+
+    private Optional<Integer> place(Predicate<RelationNode> isCandidate) {
         var kept = JoinTree.kept(select.from());
         return IntStream.range(0, kept.size())
                 .boxed()
-                .filter(i -> !select.node().has("sample") && mayGain(kept.get(i)))
+                .filter(i -> !select.node().has("sample") && isCandidate.test(kept.get(i)))
                 .max(Comparator.comparingLong(i -> tagCount(kept.get(i))))
                 .filter(i -> seemsLargest(kept.get(i)));
     }
 
-    /// Whether only joins and subqueries keep it from being a [FlatRelation].
+    /// Whether only joins, unions and subqueries keep it from being a [FlatRelation].
     private boolean mayGain(RelationNode leaf) {
         if (leaf.kind() != RelationNode.Kind.SUBQUERY
                 || !leaf.columnNames().isEmpty()
@@ -43,6 +62,7 @@ record MergeChoice(QueryNode select, Map<String, TableScan> scans, CutScope scop
         var query = leaf.query();
         return query.from().kind() == RelationNode.Kind.JOIN
                 || expressions(query).anyMatch(each -> each.has(Kind.SUBQUERY))
+                || isUnion(query.from())
                 || mayGain(query.from());
     }
 
@@ -81,12 +101,19 @@ record MergeChoice(QueryNode select, Map<String, TableScan> scans, CutScope scop
         return flat(relation)
                 .map(SizeGuess::tagCount)
                 .orElseGet(() ->
-                        mayGain(relation)
-                                ? JoinTree.keptOrFilled(relation.query().from()).stream()
-                                        .mapToLong(this::tagCount)
-                                        .max()
-                                        .orElse(-1)
-                                : -1);
+                        passingSelects(relation)
+                                .flatMap(each -> JoinTree.keptOrFilled(each.from()).stream())
+                                .mapToLong(this::tagCount)
+                                .max()
+                                .orElse(-1));
+    }
+
+    /// Those of a subquery that neither group nor limit their rows.
+    private Stream<QueryNode> passingSelects(RelationNode relation) {
+        if (isUnion(relation)) {
+            return Projection.branches(relation.query()).stream().filter(this::filtersAndProjects);
+        }
+        return mayGain(relation) ? Stream.of(relation.query()) : Stream.empty();
     }
 
     private Optional<FlatRelation> flat(RelationNode leaf) {
