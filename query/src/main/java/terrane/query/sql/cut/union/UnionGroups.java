@@ -248,8 +248,10 @@ public final class UnionGroups {
             return partial;
         }
         // It stays an aggregate, so that the branch has groups.
-        String sql = "CASE WHEN count(*) < 0 THEN CAST(NULL AS %s) END";
-        return scope.binder().parse(sql.formatted(type(partial).name()));
+        return scope.binder()
+                .parse(
+                        "CASE WHEN count(*) < 0 THEN CAST(NULL AS %s) END"
+                                .formatted(type(partial).name()));
     }
 
     /// @param branch a copy of that of the projection
