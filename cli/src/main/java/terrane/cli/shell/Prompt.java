@@ -4,6 +4,7 @@ import org.jline.reader.EndOfFileException;
 import org.jline.reader.LineReader;
 import org.jline.reader.LineReaderBuilder;
 import org.jline.reader.UserInterruptException;
+import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
 
 import terrane.cli.process.ExitCode;
@@ -20,12 +21,6 @@ final class Prompt {
     /// Some hundred kilobytes.
     private static final int HISTORY_LINES_MAX = 5_000;
 
-    /// Lines that are not kept. JLine takes this for a regular expression with `*` for any text.
-    private static final String WITH_PASSWORD =
-            "*[Pp][Aa][Ss][Ss][Ww][Oo][Rr][Dd]*:*[Ii][Dd][Ee][Nn][Tt][Ii][Ff][Ii][Ee][Dd]*"
-                    + ":*[Ss][Ee][Cc][Rr][Ee][Tt]_*:*_[Tt][Oo][Kk][Ee][Nn]*"
-                    + ":*[Aa][Cc][Cc][Oo][Uu][Nn][Tt]_[Kk][Ee][Yy]*";
-
     private final SqlSession session;
 
     Prompt(SqlSession session) {
@@ -36,21 +31,23 @@ final class Prompt {
     int run() throws InterruptedException {
         System.out.println("terrane sql; \\? shows the help; the history is in " + HISTORY);
         try (var terminal = TerminalBuilder.builder().system(true).build()) {
-            var reader =
-                    LineReaderBuilder.builder()
-                            .terminal(terminal)
-                            .appName("terrane")
-                            .variable(LineReader.HISTORY_FILE, HISTORY)
-                            .variable(LineReader.HISTORY_FILE_SIZE, HISTORY_LINES_MAX)
-                            .variable(LineReader.HISTORY_IGNORE, WITH_PASSWORD)
-                            .option(LineReader.Option.DISABLE_EVENT_EXPANSION, true)
-                            .build();
-            readStatements(reader);
+            readStatements(reader(terminal, HISTORY));
         } catch (IOException e) {
             throw new UncheckedIOException(
                     "cannot open the terminal; use -e, or standard input", e);
         }
         return ExitCode.OK;
+    }
+
+    static LineReader reader(Terminal terminal, Path history) {
+        return LineReaderBuilder.builder()
+                .terminal(terminal)
+                .appName("terrane")
+                .history(new PromptHistory())
+                .variable(LineReader.HISTORY_FILE, history)
+                .variable(LineReader.HISTORY_FILE_SIZE, HISTORY_LINES_MAX)
+                .option(LineReader.Option.DISABLE_EVENT_EXPANSION, true)
+                .build();
     }
 
     private void readStatements(LineReader reader) throws InterruptedException {
