@@ -39,6 +39,7 @@ import io.opentelemetry.sdk.trace.ReadableSpan;
 import io.opentelemetry.sdk.trace.SdkTracerProvider;
 import io.opentelemetry.sdk.trace.data.SpanData;
 import io.opentelemetry.sdk.trace.export.BatchSpanProcessor;
+import io.opentelemetry.sdk.trace.export.SimpleSpanProcessor;
 import io.opentelemetry.sdk.trace.export.SpanExporter;
 
 import org.junit.jupiter.api.AfterEach;
@@ -298,7 +299,9 @@ class TelemetryE2E {
     }
 
     private static List<SpanData> spans(int count) {
-        try (var provider = SdkTracerProvider.builder().build()) {
+        // Without a processor, the SDK records no span.
+        var processor = SimpleSpanProcessor.create(SpanExporter.composite());
+        try (var provider = SdkTracerProvider.builder().addSpanProcessor(processor).build()) {
             var spans = new ArrayList<SpanData>();
             for (int i = 0; i < count; i++) {
                 var span = provider.get("t").spanBuilder("step").setAttribute("i", i).startSpan();
