@@ -102,8 +102,8 @@ public final class Normalization {
         return InnerOrder.isUnionOfAll(query) && Trees.rowLimit(query).isPresent();
     }
 
-    /// Moves ORDER BY and LIMIT of UNION ALL into a SELECT around it, from where [InnerOrder]
-    /// passes them to the branches.
+    /// Moves ORDER BY and LIMIT of UNION ALL into a SELECT around it, from where the cut passes
+    /// them to the branches.
     private static boolean wrapUnion(QueryNode union, Map<String, TableScan> scans, Binder binder) {
         if (!isLimitedUnion(union)) {
             return false;
