@@ -25,10 +25,7 @@ show_progress() {
 }
 
 build() {
-    if ! command -v mvn >/dev/null 2>&1; then
-        echo "terrane needs Maven 3.10 or newer to build itself: install it, and try again" >&2
-        exit 2
-    fi
+    (export_jdk && check_maven) || exit 2
     mkdir -p "$cli"
     local log="$cli/build.log"
     (
