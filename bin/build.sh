@@ -25,17 +25,16 @@ show_progress() {
 }
 
 build() {
-    (export_jdk && check_maven) || exit 2
     mkdir -p "$cli"
     local log="$cli/build.log"
     (
         # One build at a time. A second caller waits, and then finds the build up to date.
         if command -v flock >/dev/null 2>&1; then flock 9; fi
         stale || exit 0
+        prepare_maven
         echo "building terrane; the first build also downloads its libraries ..." >&2
         touch "$stamp.started"
         rm -rf "$cli/lib"
-        export_jdk
         if ! (cd "$root" && mvn -B -ntp -Prun -pl cli -am package) 2>&1 | tee "$log" | show_progress; then
             grep -m 20 '^\[ERROR\]' "$log" >&2 || tail -n 20 "$log" >&2
             echo "the build failed; see its output in $log" >&2

@@ -1,5 +1,4 @@
 # For scripts to source: find_jdk sets JDK to the folder of a JDK 25 or newer, or prints what to install.
-# check_maven does the latter for the Maven that is to run on it.
 
 # Prints the feature release of the JDK in folder $1, or nothing.
 jdk_release() {
@@ -30,17 +29,14 @@ MESSAGE
     return 2
 }
 
-# Maven compiles in its own JVM, so it must run on our JDK.
-export_jdk() {
+# Call it before Maven, which compiles in its own JVM and so must run on our JDK. It also checks Maven's version,
+# because one before 3.9 cannot load the plugin by which the build does so.
+prepare_maven() {
     export JAVA_HOME="$JDK"
-}
-
-# Call it after export_jdk. A Maven before 3.9 cannot load the plugin by which the build checks its version.
-check_maven() {
     local version
-    version="$(mvn -B --version 2>/dev/null | sed -n 's/.*Apache Maven \([0-9][0-9.]*\).*/\1/p')" || true
+    version="$(mvn -B --version 2>&1 | sed -n 's/.*Apache Maven \([0-9][0-9.]*\).*/\1/p')" || true
     if ! [[ $version =~ ^(3\.[1-9][0-9]|[4-9]\.) ]]; then
-        echo "terrane needs Maven 3.10 or newer (found: ${version:-none}). See https://maven.apache.org/install.html" >&2
-        return 2
+        echo "terrane needs Maven 3.10 or newer (found: ${version:-none that runs}). See https://maven.apache.org/install.html" >&2
+        exit 2
     fi
 }
