@@ -87,8 +87,11 @@ public record FormatLevel(int number) implements Comparable<FormatLevel> {
     /// [#GROWTH].
     public static final FormatLevel SORTED_WINDOWS = GROWTH;
 
+    /// Lets pieces send labels as columns.
+    public static final FormatLevel LABEL_COLUMNS = new FormatLevel(21);
+
     /// The highest level that this program knows.
-    public static final FormatLevel CURRENT = GROWTH;
+    public static final FormatLevel CURRENT = LABEL_COLUMNS;
 
     /// What this program tells others as its version. The level is a part of the text, because
     /// every release takes any text there.

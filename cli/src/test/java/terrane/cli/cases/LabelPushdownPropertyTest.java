@@ -22,7 +22,7 @@ class LabelPushdownPropertyTest {
                     + " ab, c))";
     private static final List<String> LABELS = List.of("a", "ab", "c");
     private static final List<String> VALUES =
-            List.of("NULL", "'x'", "'xy'", "'X'", "'\"a\":\"x'", "'é%'");
+            List.of("NULL", "'x'", "'xy'", "'X'", "'\"a\":\"x'", "'é%'", "'\\u0041' || chr(1)");
     private static final List<String> CONDITIONS =
             List.of(
                     "$L = $V",
@@ -64,6 +64,9 @@ class LabelPushdownPropertyTest {
                     "SELECT $L, last_value($L ORDER BY ts), sum(length($L) * v) FROM $T GROUP BY 1",
                     "SELECT sum(v) FILTER (WHERE $C), avg(CASE WHEN $C THEN v END) FROM $T",
                     "SELECT DISTINCT $K FROM $T WHERE $C",
+                    "SELECT ts, v, a, ab, c FROM $T WHERE $C",
+                    "SELECT t.$L, u.$L, u.v FROM $T t JOIN $T u USING ($L, ts) WHERE t.v > 80",
+                    "SELECT * FROM $T PIVOT (sum(v) FOR a IN ('x', 'X') GROUP BY c)",
                     "SELECT ts FROM $T WHERE $C ORDER BY $L, $L DESC, ts LIMIT 9",
                     "SELECT ts FROM $T WHERE $C QUALIFY rank() OVER (PARTITION BY $L ORDER BY v) <"
                             + " 3",
@@ -98,7 +101,7 @@ class LabelPushdownPropertyTest {
     void labelsGiveWhatTagsGive(CaseCluster cluster) throws Exception {
         try (var session = cluster.open("label_pushdown_property")) {
             fill(session);
-            for (int round = 0; round < Dice.rounds(66); round++) {
+            for (int round = 0; round < Dice.rounds(80); round++) {
                 var query = expand(QUERIES.get(round % QUERIES.size()));
                 var expected =
                         run(session, "SET direct_scan = false; " + query.replace("$T", "plain"));
@@ -113,6 +116,36 @@ class LabelPushdownPropertyTest {
                                                     + " GROUP BY a")
                                     .rows())
                     .anyMatch(row -> row.contains("groups by a with") && row.contains("(c LIKE"));
+        }
+    }
+
+    @Test
+    void piecesSendLabelsAsColumnsUnlessTheyWouldShow(CaseCluster cluster) throws Exception {
+        var queries =
+                """
+                SELECT * FROM phy WHERE $ = 'x' OR v > 90
+                SELECT $ FROM phy WHERE v > 90
+                SELECT $ AS a, __labels FROM phy WHERE v > 90
+                SELECT $ AS a, count(*) FROM phy GROUP BY __labels
+                SELECT $ AS a, (SELECT count(*) WHERE $ = 'x') AS n FROM phy WHERE v > 90
+                SELECT $ AS a, p::VARCHAR AS whole FROM phy p WHERE v > 90
+                SELECT p.v, q.__labels FROM phy p JOIN phy q USING (ts) \
+                WHERE json_extract_string(p.__labels, '/c') || p.v > 'x'
+                SELECT a, __labels FROM metric JOIN phy USING (ts) WHERE metric.v > 90
+                """;
+        try (var session = cluster.open("label_columns")) {
+            fill(session);
+            for (String line : queries.lines().toList()) {
+                String query = line.replace("$", "json_extract_string(__labels, '/a')");
+                var answer = session.checkAgainstDuckDb(query, dice);
+                assertThat(answer.error()).as(query).isEmpty();
+                assertThat(answer.columns())
+                        .isEqualTo(run(session, "SET direct_scan = false; " + query).columns());
+            }
+            var join = "EXPLAIN SELECT t.a, u.v FROM metric t JOIN metric u USING (c, ts)";
+            assertThat(String.join("\n", run(session, join).rows()))
+                    .contains("with the labels a, c")
+                    .doesNotContain("json_extract_string");
         }
     }
 

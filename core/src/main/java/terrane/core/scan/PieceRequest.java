@@ -1,6 +1,7 @@
 package terrane.core.scan;
 
 import terrane.core.table.Column;
+import terrane.core.table.MetricTables;
 import terrane.core.table.TableSchema;
 import terrane.core.time.CalendarSpans;
 import terrane.core.time.Spans;
@@ -20,12 +21,15 @@ import java.util.stream.Stream;
 /// @param mayBeCutAgain asks a region to refuse with [WindowBuckets#MANY] if the groups are many
 ///   and small, or are by many values of tags and not by time; or with [#MANY_ROWS] if the filters
 ///   leave a large part of many rows. It need not. From format level 17 on
+/// @param labels of a physical table, which are the last columns of the result. From format level
+///   21 on
 public record PieceRequest(
         ScanRequest rows,
         List<RowExpr> filters,
         Shape shape,
         Optional<Windows> windows,
-        boolean mayBeCutAgain) {
+        boolean mayBeCutAgain,
+        List<String> labels) {
     public static final String MANY_ROWS =
             "a piece has so many rows that DuckDB is faster on the datanodes";
 
@@ -34,6 +38,7 @@ public record PieceRequest(
 
     public PieceRequest {
         filters = List.copyOf(filters);
+        labels = List.copyOf(labels);
     }
 
     public PieceRequest(ScanRequest rows, List<RowExpr> filters, Shape shape) {
@@ -42,7 +47,7 @@ public record PieceRequest(
 
     public PieceRequest(
             ScanRequest rows, List<RowExpr> filters, Shape shape, Optional<Windows> windows) {
-        this(rows, filters, shape, windows, false);
+        this(rows, filters, shape, windows, false, List.of());
     }
 
     /// Why a region gives up.
@@ -56,23 +61,37 @@ public record PieceRequest(
     }
 
     public PieceRequest refusable(boolean isSo) {
-        return new PieceRequest(rows, filters, shape, windows, isSo);
+        return new PieceRequest(rows, filters, shape, windows, isSo, labels);
     }
 
     public PieceRequest withRows(ScanRequest others) {
-        return new PieceRequest(others, filters, shape, windows, mayBeCutAgain);
+        return new PieceRequest(others, filters, shape, windows, mayBeCutAgain, labels);
     }
 
     public PieceRequest withFilters(List<RowExpr> others) {
-        return new PieceRequest(rows, others, shape, windows, mayBeCutAgain);
+        return new PieceRequest(rows, others, shape, windows, mayBeCutAgain, labels);
     }
 
     public PieceRequest withShape(Shape other) {
-        return new PieceRequest(rows, filters, other, windows, mayBeCutAgain);
+        return new PieceRequest(rows, filters, other, windows, mayBeCutAgain, labels);
     }
 
     public PieceRequest withWindows(Windows others) {
-        return new PieceRequest(rows, filters, shape, Optional.of(others), mayBeCutAgain);
+        return new PieceRequest(rows, filters, shape, Optional.of(others), mayBeCutAgain, labels);
+    }
+
+    public PieceRequest withLabels(List<String> names) {
+        return new PieceRequest(rows, filters, shape, windows, mayBeCutAgain, names);
+    }
+
+    /// One whose result also has the JSON from which its [#labels] are taken.
+    public PieceRequest withLabelText() {
+        if (labels.isEmpty() || rows.columnIds().contains(MetricTables.LABELS_COLUMN)) {
+            return this;
+        }
+        var ids = Stream.concat(rows.columnIds().stream(), Stream.of(MetricTables.LABELS_COLUMN));
+        return withRows(
+                new ScanRequest(ids.toList(), rows.times(), rows.predicates(), rows.limit()));
     }
 
     /// Whether it needs what format level 10 has added for window functions.
@@ -415,7 +434,7 @@ public record PieceRequest(
     public ScanRequest columns() {
         var ids =
                 Stream.of(
-                                rows.columnIds().stream(),
+                                withLabelText().rows().columnIds().stream(),
                                 expressions().flatMap(RowExpr::columnIds),
                                 windows.stream().flatMap(Windows::columnIds))
                         .flatMap(some -> some)
@@ -474,7 +493,8 @@ public record PieceRequest(
                         all.apply(filters),
                         bound,
                         windows.map(each -> each.withFilters(all.apply(each.filters()))),
-                        mayBeCutAgain);
+                        mayBeCutAgain,
+                        labels);
         var times = rows.times();
         for (var condition : given.firstFilters()) {
             times = narrow(times, condition, new RowExpr.Stored(timeId));

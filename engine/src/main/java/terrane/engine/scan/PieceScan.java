@@ -16,6 +16,7 @@ import terrane.core.scan.Windows;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.engine.aggregate.SourceSeparation;
+import terrane.engine.compute.LabelColumns;
 import terrane.engine.compute.PieceWorker;
 import terrane.engine.filter.LabelChoice;
 import terrane.engine.filter.PassedRows;
@@ -92,6 +93,7 @@ final class PieceScan {
     private static final int WINDOW_RANGE_SERIES = 1 << 13;
 
     private final PieceRequest request;
+    private final LabelColumns labels;
     private final RegionEngine.RegionSources region;
     private final FileCaches files;
     private final BufferAllocator allocator;
@@ -138,11 +140,12 @@ final class PieceScan {
     }
 
     PieceScan(
-            PieceRequest request,
+            PieceRequest asked,
             RegionEngine.RegionSources region,
             FileCaches files,
             BufferAllocator allocator) {
-        this.request = request;
+        this.request = asked.withLabelText();
+        this.labels = new LabelColumns(asked);
         this.region = region;
         this.files = files;
         this.allocator = allocator;
@@ -710,7 +713,7 @@ final class PieceScan {
             var parts = new ArrayList<ScanPart>();
             PieceWorker.Spill spill =
                     found -> {
-                        parts.addAll(ArrowRows.parts(allocator, found));
+                        parts.addAll(ArrowRows.parts(allocator, labels.addTo(found)));
                         return bytes(parts);
                     };
             var windows = computed().windows();
@@ -745,7 +748,7 @@ final class PieceScan {
             }
             for (var worker : workers) {
                 region.rowsRead().add(windows.isPresent() ? 0 : worker.rowsRead());
-                parts.addAll(ArrowRows.parts(allocator, worker.result()));
+                parts.addAll(ArrowRows.parts(allocator, labels.addTo(worker.result())));
             }
             checkRows(workers, parts);
             hasFailed = false;

@@ -78,7 +78,12 @@ public final class QueryService {
             Clock clock) {
         this.database = database;
         this.cache = cache;
-        this.planner = new QueryPlanner(new SelectPlanner(database), cache, clock, hasDirectScan);
+        this.planner =
+                new QueryPlanner(
+                        new SelectPlanner(database, cache.level()::isKnownToHave),
+                        cache,
+                        clock,
+                        hasDirectScan);
         this.selects =
                 new SelectRunner(
                         planner,

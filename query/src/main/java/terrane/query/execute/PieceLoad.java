@@ -59,6 +59,10 @@ final class PieceLoad {
                     new PieceColumn(
                             CutSelect.partName(i), piece.partTypes().get(i), sent.size() + i));
         }
+        for (int i = 0; i < piece.request().labels().size(); i++) {
+            int place = sent.size() + piece.partTypes().size() + i;
+            all.add(new PieceColumn(CutSelect.labelName(i), ColumnType.STRING, place));
+        }
         return all;
     }
 

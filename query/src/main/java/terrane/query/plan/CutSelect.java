@@ -101,6 +101,11 @@ public record CutSelect(
         return pieces.stream().anyMatch(piece -> piece.request().readsLabels());
     }
 
+    /// See [PieceRequest#labels].
+    public boolean sendsLabels() {
+        return pieces.stream().anyMatch(piece -> !piece.request().labels().isEmpty());
+    }
+
     /// See [terrane.core.FormatLevel#TEXTS].
     public boolean needsTextLevel() {
         return pieces.stream()
@@ -254,7 +259,7 @@ public record CutSelect(
     public record Shared(String relation, Query query) {}
 
     /// @param relation has the named columns and those of the request, in the table's order, and
-    ///   then the columns of the partial aggregates
+    ///   then the columns of the partial aggregates and of the labels
     /// @param namedIds the columns that the statement may name; they are null unless the request
     ///   has them
     /// @param partTypes of these columns, whose names are [#partName]
@@ -331,6 +336,11 @@ public record CutSelect(
         public Piece with(PieceRequest other, List<ConstantQuery> constants) {
             return new Piece(relation, table, namedIds, other, partTypes, constants, reason);
         }
+    }
+
+    /// The column that has one of [PieceRequest#labels].
+    public static String labelName(int index) {
+        return "__label_" + index;
     }
 
     public static String partName(int index) {

@@ -43,13 +43,14 @@ public record PieceText(CutSelect.Piece piece) {
                         .filter(each -> !each.equals(new RowExpr.WholeValue(1)))
                         .map(this::text)
                         .collect(Collectors.joining(" AND "));
-        return "%s: %s of %s%s%s"
+        return "%s: %s of %s%s%s%s"
                 .formatted(
                         piece.relation(),
                         shape,
                         piece.table().name().table(),
                         filters.isEmpty() ? "" : " where " + filters,
-                        request.windows().map(this::windows).orElse(""));
+                        request.windows().map(this::windows).orElse(""),
+                        list("; with the labels ", request.labels().stream()));
     }
 
     private String windows(Windows windows) {

@@ -3,6 +3,7 @@ package terrane.query.sql;
 import org.jspecify.annotations.Nullable;
 
 import terrane.core.ErrorCode;
+import terrane.core.FormatLevel;
 import terrane.core.TerraneException;
 import terrane.core.scan.ScanRequest;
 import terrane.core.table.Column;
@@ -66,6 +67,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /// Plans a SELECT: finds out which columns and rows of which tables it needs.
 public final class SelectPlanner {
@@ -74,12 +76,20 @@ public final class SelectPlanner {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private final DuckDatabase database;
+    private final Predicate<FormatLevel> levels;
     private final SystemCatalog catalog = new SystemCatalog();
     private final Binder.Answers answers = new Binder.Answers();
     private final KnownTrees trees = new KnownTrees();
     private volatile @Nullable FunctionKinds functions;
 
+    /// For a cluster of the current format level.
     public SelectPlanner(DuckDatabase database) {
+        this(database, _ -> true);
+    }
+
+    /// @param levels says at once whether the cluster is known to have a level
+    public SelectPlanner(DuckDatabase database, Predicate<FormatLevel> levels) {
+        this.levels = levels;
         this.database = database;
     }
 
@@ -304,7 +314,8 @@ public final class SelectPlanner {
                 if (ability.hasBucketGroups() || ability == ScanAbility.SORTED_GROUPS) {
                     var _ = DistinctOn.apply(QueryNode.root(tree), cutter.scans(), binder);
                 }
-                return new ParsedQuery<>(Optional.of(cutter.cut(tree)), "");
+                return new ParsedQuery<>(
+                        Optional.of(cutter.cut(tree, levels.test(FormatLevel.LABEL_COLUMNS))), "");
             });
         } catch (OtherQueryException e) {
             return new ParsedQuery<>(Optional.empty(), e.reason());

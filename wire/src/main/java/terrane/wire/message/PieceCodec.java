@@ -46,6 +46,9 @@ final class PieceCodec {
 
     private static final int TOP_OF_COMPUTED = 16;
 
+    /// Before all of these: the [PieceRequest#labels] follow.
+    private static final int LABELS = 17;
+
     /// In the place of a function's kind: its sorting follows, and then the function.
     private static final int SORTED = 255;
 
@@ -74,6 +77,9 @@ final class PieceCodec {
     private static void piece(ByteWriter out, PieceRequest piece) {
         RegionRequestCodec.spec(out, piece.rows());
         out.list(piece.filters(), PieceCodec::expression);
+        if (!piece.labels().isEmpty()) {
+            out.u8(LABELS).list(piece.labels(), ByteWriter::string);
+        }
         if (piece.mayBeCutAgain()) {
             out.u8(REFUSABLE);
         }
@@ -127,6 +133,11 @@ final class PieceCodec {
         var rows = RegionRequestCodec.spec(in);
         var filters = expressions(in, 0);
         int first = in.u8();
+        List<String> labels = List.of();
+        if (first == LABELS) {
+            labels = in.list(ByteReader::string);
+            first = in.u8();
+        }
         int tag = first == REFUSABLE ? in.u8() : first;
         var windows = windows(in, tag);
         return new PieceRequest(
@@ -134,7 +145,8 @@ final class PieceCodec {
                 filters,
                 shape(in, windows.isPresent() ? in.u8() : tag),
                 windows,
-                first == REFUSABLE);
+                first == REFUSABLE,
+                labels);
     }
 
     private static Optional<Windows> windows(ByteReader in, int tag) {

@@ -282,6 +282,12 @@ class PieceCodecTest {
                 piece(List.of(), new PieceRequest.Shape.Filtered()).withWindows(windows));
     }
 
+    @Test
+    void bytesOfLabelColumnsNeverChange() {
+        var rows = piece(List.of(), new PieceRequest.Shape.Filtered());
+        checkPiece("11020161026263" + "0e03", rows.refusable().withLabels(List.of("a", "bc")));
+    }
+
     private static void checkFilters(String lastBytes, RowExpr... filters) {
         checkPiece(lastBytes, List.of(filters), new PieceRequest.Shape.Filtered());
     }

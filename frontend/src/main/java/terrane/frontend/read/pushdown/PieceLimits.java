@@ -59,7 +59,8 @@ public record PieceLimits(long rowsMax, Set<Limit> limits, boolean takesPeriods)
     /// @param hasOneReader whether one datanode has all regions
     /// @param hasOneMention whether the statement names one table once
     public static PieceLimits of(CutSelect select, boolean hasOneReader, boolean hasOneMention) {
-        if (!hasOneReader && !hasOneMention) {
+        // A datanode's DuckDB would take the labels of each row apart.
+        if ((!hasOneReader && !hasOneMention) || select.sendsLabels()) {
             return NONE;
         }
         // Several datanodes cannot compute every aggregate. A second piece of one mention lists the

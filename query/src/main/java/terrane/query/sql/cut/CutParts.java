@@ -10,6 +10,7 @@ import terrane.query.sql.analyze.Binder;
 import terrane.query.sql.cut.join.JoinFilter;
 import terrane.query.sql.cut.relation.CommonTables;
 import terrane.query.sql.cut.relation.FlatRelation;
+import terrane.query.sql.cut.relation.PieceLabels;
 import terrane.query.sql.cut.relation.RemainingNames;
 import terrane.query.sql.cut.relation.Trees;
 import terrane.query.sql.tree.Expr;
@@ -37,6 +38,7 @@ final class CutParts {
     private final List<Found> found = new ArrayList<>();
     private final List<JoinFilter> filters = new ArrayList<>();
     private final RemainingNames remaining = new RemainingNames();
+    private final PieceLabels labels = new PieceLabels();
 
     /// @param constants are cut
     /// @param visible for these
@@ -79,6 +81,21 @@ final class CutParts {
                 .map(each -> each.query().node());
     }
 
+    /// Call it before [#assemble], if the cluster has [terrane.core.FormatLevel#LABEL_COLUMNS].
+    void sendLabels(QueryNode root) {
+        var physical =
+                found.stream()
+                        .map(Found::cut)
+                        .filter(cut -> cut.scan().table().isPhysical())
+                        .toList();
+        if (!physical.isEmpty()) {
+            var names = new RemainingNames();
+            names.add(root.node());
+            constantQueries().forEach(names::add);
+            physical.forEach(cut -> labels.allow(cut.mention(), cut.request(), names));
+        }
+    }
+
     /// @param root is changed
     /// @throws terrane.query.plan.OtherQueryException if no piece would be smaller than its table
     CutSelect assemble(QueryNode root, Binder binder, Function<QueryNode, String> print) {
@@ -119,7 +136,10 @@ final class CutParts {
         String rest = printer.apply(root).sql();
         return new CutSelect(
                 rest,
-                pieces.stream().map(remaining::narrow).toList(),
+                pieces.stream()
+                        .map(remaining::narrow)
+                        .map(piece -> labels.addTo(piece, remaining))
+                        .toList(),
                 results,
                 guess,
                 leavesWindows);
@@ -186,7 +206,8 @@ final class CutParts {
                         && isOutermost(select, root.from().query()));
     }
 
-    private CutSelect.Query printed(QueryNode query, Function<QueryNode, String> print) {
+    private CutSelect.Query printed(QueryNode written, Function<QueryNode, String> print) {
+        var query = labels.rewrite(written);
         remaining.add(query.node());
         var needs =
                 RelationNode.tablesWithin(query.node()).stream()

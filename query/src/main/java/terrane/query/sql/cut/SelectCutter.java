@@ -95,9 +95,10 @@ public final class SelectCutter {
     }
 
     /// @param tree has the relations of the scans in the places of tables; it is changed
+    /// @param sendsLabels see [terrane.core.FormatLevel#LABEL_COLUMNS]
     /// @throws OtherQueryException if no piece would be smaller than its table
     /// @throws Binder.Interrupted if this thread is interrupted
-    public CutSelect cut(JsonNode tree) throws InterruptedException {
+    public CutSelect cut(JsonNode tree, boolean sendsLabels) throws InterruptedException {
         SqlNodes.removePositions(tree);
         unless(!QueryNode.hasParameters(tree), "it has parameters");
         unless(tree.findValue("cte_name") == null, "it is recursive");
@@ -121,6 +122,9 @@ public final class SelectCutter {
         // A piece may need a second one that lists its tags.
         spareMentions = CutParts.PIECES_MAX / 2 - RelationNode.tablesWithin(tree).size();
         cutQuery(root, scope);
+        if (sendsLabels) {
+            parts.sendLabels(root);
+        }
         return parts.assemble(root, binder, describer::print);
     }
 

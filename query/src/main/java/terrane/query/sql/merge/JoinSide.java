@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 /// One side of a join, and the values that a merge needs of each of its rows.
 public final class JoinSide {
@@ -116,13 +117,53 @@ public final class JoinSide {
 
     /// @return empty if DuckDB must compute the values
     public Optional<Stored> stored() {
-        if (relation.kind() != RelationNode.Kind.BASE_TABLE
-                || relation.node().has("sample")
-                || !relation.columnNames().isEmpty()
-                || !values.stream().allMatch(Trees::isName)) {
+        return stored(relation, values);
+    }
+
+    /// Looks through subqueries that only choose and rename columns, as those of logical tables do.
+    private static Optional<Stored> stored(RelationNode from, List<Expr> wanted) {
+        if (from.node().has("sample")
+                || !from.columnNames().isEmpty()
+                || !wanted.stream().allMatch(value -> isColumnOf(from, value))) {
             return Optional.empty();
         }
-        var names = values.stream().map(value -> value.path().getLast()).toList();
-        return Optional.of(new Stored(relation.path().getLast(), names));
+        var names = wanted.stream().map(value -> value.path().getLast()).toList();
+        if (from.kind() == RelationNode.Kind.BASE_TABLE) {
+            return Optional.of(new Stored(from.path().getLast(), names));
+        }
+        if (from.kind() != RelationNode.Kind.SUBQUERY || !onlyRenames(from.query())) {
+            return Optional.empty();
+        }
+        var items = names.stream().flatMap(name -> item(from.query(), name).stream()).toList();
+        return items.size() == names.size() ? stored(from.query().from(), items) : Optional.empty();
+    }
+
+    /// A name with another relation's before it would be a field of a structure.
+    private static boolean isColumnOf(RelationNode from, Expr value) {
+        return Trees.isName(value)
+                && (value.path().size() == 1
+                        || value.path().get(value.path().size() - 2).equalsIgnoreCase(from.name()));
+    }
+
+    private static boolean onlyRenames(QueryNode query) {
+        return keepsOrder(query)
+                && query.commonTables().isEmpty()
+                && query.conditions().stream().allMatch(Trees::isTrue)
+                && Stream.of("qualify", "sample").noneMatch(query.node()::has)
+                && query.items().stream()
+                        .allMatch(item -> Trees.isName(item) || item.is(Expr.Kind.CONSTANT));
+    }
+
+    /// @return empty unless just one has the name
+    private static Optional<Expr> item(QueryNode query, String name) {
+        var found =
+                query.items().stream()
+                        .filter(item ->
+                                item.alias()
+                                        .orElseGet(() ->
+                                                Trees.isName(item) ? item.path().getLast() : "")
+                                        .equalsIgnoreCase(name))
+                        .toList();
+        return found.size() == 1 ? Optional.of(found.getFirst()) : Optional.empty();
     }
 }

@@ -19,13 +19,19 @@ public final class LabelReads {
     public static Optional<String> name(Expr resolved, FlatRelation relation) {
         boolean isOfLabels =
                 relation.scan().table().isPhysical()
-                        && resolved.function().equals("json_extract_string")
-                        && resolved.arguments().size() == 2
+                        && key(resolved).isPresent()
                         && relation.stored(resolved.argument(0))
                                 .filter(tag -> tag.id() == MetricTables.LABELS_COLUMN)
                                 .isPresent();
-        return Optional.of(resolved)
-                .filter(_ -> isOfLabels)
+        return isOfLabels ? key(resolved) : Optional.empty();
+    }
+
+    /// The name of the field that an expression takes from some JSON.
+    static Optional<String> key(Expr expression) {
+        return Optional.of(expression)
+                .filter(call ->
+                        call.function().equals("json_extract_string")
+                                && call.arguments().size() == 2)
                 .flatMap(call -> call.argument(1).text())
                 .filter(pointer -> pointer.matches("/[^/~]+"))
                 .map(pointer -> pointer.substring(1));

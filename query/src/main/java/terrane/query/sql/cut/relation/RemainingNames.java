@@ -24,7 +24,8 @@ public final class RemainingNames {
     /// Those that stand alone for a column, which may also be a relation's whole row.
     private final Set<String> bareNames = new HashSet<>();
 
-    /// The relations in the FROM clauses of SELECTs with a star.
+    /// The relations in the FROM clauses of SELECTs with a star, and those below a pivot or a join
+    /// that is natural or has a name.
     private final List<RelationNode> starred = new ArrayList<>();
 
     private final List<RelationNode> tables = new ArrayList<>();
@@ -39,14 +40,15 @@ public final class RemainingNames {
             bareNames.add(TableReference.lower(tree.path("column_names").path(0).asString("")));
         } else if (tree.has("from_table") && hasStar(tree, true)) {
             QueryNode.of(tree).from().withParts().forEach(starred::add);
+        } else if (is(tree, "type", "PIVOT")) {
+            RelationNode.of(tree).pivotSource().withParts().forEach(starred::add);
+        } else if (is(tree, "type", "JOIN")
+                && (is(tree, "ref_type", "NATURAL") || tree.has("alias"))) {
+            RelationNode.of(tree).withParts().forEach(starred::add);
         } else if (tree.has("table_name") && tree.has("qualified_name")) {
             tables.add(RelationNode.of(tree));
         }
-        readsAll |=
-                is(tree, "class", "POSITIONAL_REFERENCE")
-                        || is(tree, "ref_type", "NATURAL")
-                        || is(tree, "type", "PIVOT")
-                        || (is(tree, "type", "JOIN") && tree.has("alias"));
+        readsAll |= is(tree, "class", "POSITIONAL_REFERENCE");
         tree.forEach(this::add);
     }
 
