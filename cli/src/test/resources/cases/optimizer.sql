@@ -87,3 +87,22 @@ SELECT DISTINCT k FROM (SELECT t.k FROM t LEFT JOIN t u ON t.n <= u.n ORDER BY 1
 SELECT DISTINCT k FROM (SELECT t.k, row_number() OVER (ORDER BY t.k) r FROM t LEFT JOIN t u ON t.n <= u.n)
 WHERE r = 3;
 | a |
+
+-- An aggregate of PIVOT keeps its FILTER.
+CREATE TABLE cells (k STRING PRIMARY KEY, ts TIMESTAMP TIME INDEX, n INT, m INT);
+
+INSERT INTO cells VALUES ('a', 1, 1, 0), ('a', 2, NULL, 5), ('a', 3, 4, 5), ('b', 1, 8, 0), (NULL, 1, 16, 0);
+
+SELECT * FROM cells PIVOT (first(n ORDER BY ts) FILTER (m > 0) FOR k IN ('a', 'b', NULL));
+| NULL | NULL | NULL |
+
+SELECT * FROM (SELECT k, n, m FROM cells) PIVOT (sum(n) FILTER (m > 0) FOR k IN ('a', 'b'));
+| 4 | NULL |
+
+SELECT * FROM (SELECT k, n, m FROM cells)
+PIVOT (count(*) FILTER (m > 0), sum(n) FILTER (m = 0) + 1 AS s, max(n) AS x FOR k IN ('a', 'b'));
+columns: a_count_star() FILTER (WHERE (m > 0)) | a_s | a_x | b_count_star() FILTER (WHERE (m > 0)) | b_s | b_x
+| 2 | 2 | 4 | 0 | 9 | 8 |
+
+SELECT * FROM cells PIVOT (list(n) FILTER (m > 0), count(*) FOR k IN ('a'));
+error: TRN-006

@@ -71,6 +71,7 @@ class UnionPropertyTest {
     void fewRowsAreSent() throws Exception {
         var queries =
                 """
+                SELECT dev, median(v), quantile_cont(v * 2, 0.75) FROM $ GROUP BY ALL
                 SELECT dev, src, sum(v), arg_max(v, ts), min_by(dev, v) FROM $ GROUP BY ALL
                 SELECT dev, src, last(v ORDER BY ts), round(stddev(v), 6) FROM $ GROUP BY ALL
                 SELECT owner, max(v) FROM $ JOIN d USING (dev) GROUP BY 1
@@ -93,6 +94,25 @@ class UnionPropertyTest {
                 assertThat(session.checkAgainstDuckDb(whole, dice).error()).as(whole).isEmpty();
             }
         }
+    }
+
+    /// The values are too many for one round of buckets.
+    @Test
+    void percentilesSearchAllBranchesTogether() throws Exception {
+        session.execute(
+                """
+                CREATE TABLE a (dev STRING PRIMARY KEY, ts TIMESTAMP TIME INDEX, v DOUBLE);
+                CREATE TABLE b (ts TIMESTAMP TIME INDEX, n BIGINT);
+                INSERT INTO a SELECT 'd' || i % 2, i, i * 7919 % 60000 / 4e0 FROM range(60000) r(i);
+                INSERT INTO a VALUES ('d0', -1, 'inf'), ('d1', -1, 'nan');
+                INSERT INTO b SELECT i, i * 31 % 40000 FROM range(40000) r(i)
+                """);
+        String from = " FROM (SELECT dev, v FROM a UNION ALL SELECT 'd1', n FROM b) GROUP BY dev";
+        String exact = "SELECT dev, median(v), quantile_disc(v, [0, 0.37, 0.99, 1])" + from;
+        assertThat(session.rowsSent(exact)).isBetween(3L, 100L);
+        assertThat(session.checkAgainstDuckDb(exact, dice).error()).isEmpty();
+        assertThat(session.runOnce("SELECT approx_quantile(v, 1)" + from).rows())
+                .containsExactlyInAnyOrder("| 14999.5 |", "| 39999.0 |");
     }
 
     @Test
@@ -176,6 +196,8 @@ class UnionPropertyTest {
                 "first(v ORDER BY ts DESC, src, u.dev), last(src ORDER BY v, src) FROM $",
                 "src, u.dev, arg_max(v, ts), min_by(v, ts) FILTER (v > 5) FROM $ GROUP BY ALL",
                 "arg_max(v, v), arg_min(ts, ts) FROM $",
+                "owner, median(v), quantile_disc(v, [0.1, 1]) FILTER (src = 'b') FROM $ GROUP BY 1",
+                "percentile_cont(0.25) WITHIN GROUP (ORDER BY v DESC), count(v) FROM $",
                 "DISTINCT src, owner, v > 3 FROM $",
                 "ts, src, u.dev, v FROM $ ORDER BY v DESC, 1, src, u.dev LIMIT 5 OFFSET 2",
                 "DISTINCT ON (owner) owner, v FROM $ ORDER BY owner, ts DESC, src, u.dev",

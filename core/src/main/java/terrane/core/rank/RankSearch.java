@@ -19,7 +19,13 @@ public final class RankSearch {
     /// What the next round is asked.
     private final Map<Long, long[]> windows = new LinkedHashMap<>();
 
+    private final long number;
     private boolean hasGuessed;
+
+    /// @param number see [RankRequest#search]
+    public RankSearch(long number) {
+        this.number = number;
+    }
 
     /// The value with a rank, from 0; a near one if the round must be repeated.
     public synchronized double valueAt(RankedValues values, long rank) {
@@ -27,7 +33,7 @@ public final class RankSearch {
         // Rows that are written until the next round shift the rank.
         long margin = (long) Math.sqrt((double) values.total()) / 4;
         var window = new Window(values.least(rank - margin), values.most(rank + margin));
-        for (long group : values.groups()) {
+        for (long group : values.groups(number)) {
             add(found.computeIfAbsent(group, _ -> new ArrayList<>(1)), window);
         }
         return ValueBuckets.value(values.least(rank));
@@ -76,7 +82,7 @@ public final class RankSearch {
         return windows.values().stream().mapToInt(keys -> keys.length / 2).sum();
     }
 
-    public synchronized RankRequest request(long search) {
-        return new RankRequest(search, new LinkedHashMap<>(windows));
+    public synchronized RankRequest request() {
+        return new RankRequest(number, new LinkedHashMap<>(windows));
     }
 }

@@ -4,7 +4,10 @@ import terrane.core.bytes.ByteReader;
 
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.Set;
 
 /// The [ValueBuckets] that make one group of a statement, in order. Buckets that overlap become
@@ -13,8 +16,8 @@ public final class RankedValues {
     /// Ten bytes in Base64.
     private static final int BUCKET_CHARS_MIN = 13;
 
-    private final Set<Long> groups = new LinkedHashSet<>();
-    private final long search;
+    /// By search. The branches of a union each have their own.
+    private final Map<Long, Set<Long>> groups = new LinkedHashMap<>();
 
     // By bucket: its least and its greatest key, and how many values it and all before it have.
     private final long[] leasts;
@@ -25,18 +28,15 @@ public final class RankedValues {
     public RankedValues(String parts) {
         long[] all = new long[3 * (parts.length() / BUCKET_CHARS_MIN)];
         int count = 0;
-        long named = 0;
         for (String part : parts.split(",", -1)) {
             var in = new ByteReader(Base64.getDecoder().decode(part));
-            named = in.varint();
-            groups.add(in.i64());
+            groups.computeIfAbsent(in.varint(), _ -> new LinkedHashSet<>()).add(in.i64());
             for (; in.remaining() > 0; count++) {
                 all[3 * count + 2] = in.varint();
                 all[3 * count] = in.i64();
                 all[3 * count + 1] = all[3 * count] + in.signed();
             }
         }
-        search = named;
         long[] lows = sorted(all, count, 0);
         long[] highs = sorted(all, count, 1);
         int joined = joinOverlaps(lows, highs);
@@ -74,17 +74,17 @@ public final class RankedValues {
     }
 
     public long sizeBytes() {
-        return 256 + 24L * ends.length + 64L * groups.size();
+        return 256 + 24L * ends.length + 64L * groups.values().stream().mapToInt(Set::size).sum();
     }
 
     /// See [RankRequest#search].
-    public long search() {
-        return search;
+    public Set<Long> searches() {
+        return Collections.unmodifiableSet(groups.keySet());
     }
 
-    /// The hashes of the scans' groups.
-    Set<Long> groups() {
-        return groups;
+    /// The hashes of the groups of one search's scans.
+    Set<Long> groups(long search) {
+        return groups.getOrDefault(search, Set.of());
     }
 
     public long total() {

@@ -36,7 +36,7 @@ class RankSearchTest {
             var random = new Random(seed);
             double[] fractions = {0, 1, random.nextDouble(), random.nextDouble()};
             double[] values = draw(random, seed, 1 + random.nextInt(5_000));
-            var search = new RankSearch();
+            var search = new RankSearch(7);
             double[] found = round(search, values, fractions);
             for (int round = 1; search.hasGuessed(); round++) {
                 assertThat(round).as("rounds with seed %d", seed).isLessThan(16);
@@ -80,7 +80,7 @@ class RankSearchTest {
         var plain =
                 new PieceRequest.Partial(
                         PieceRequest.Reduction.RANKS, List.of(new RowExpr.Stored(1)));
-        var request = RankRequest.of(search.request(7).addTo(plain)).orElseThrow();
+        var request = RankRequest.of(search.request().addTo(plain)).orElseThrow();
         var texts = new ArrayList<String>();
         for (int part = 0; part < Math.min(PARTS, values.length); part++) {
             long group = part / 2;
@@ -94,7 +94,7 @@ class RankSearchTest {
         }
         var ranked = new RankedValues(String.join(",", texts));
         assertThat(ranked.total()).isEqualTo(values.length);
-        assertThat(ranked.search()).isEqualTo(7);
+        assertThat(ranked.searches()).containsExactly(7L);
         return Arrays.stream(fractions)
                 .map(each -> search.valueAt(ranked, (long) (each * (values.length - 1))))
                 .toArray();

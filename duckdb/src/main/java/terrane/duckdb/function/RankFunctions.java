@@ -38,14 +38,14 @@ public final class RankFunctions {
     /// A search that the functions know until this is closed.
     public final class OpenSearch implements AutoCloseable {
         private final long number = lastNumber.incrementAndGet();
-        private final RankSearch search = new RankSearch();
+        private final RankSearch search = new RankSearch(number);
 
         public RankSearch search() {
             return search;
         }
 
         public RankRequest request() {
-            return search.request(number);
+            return search.request();
         }
 
         @Override
@@ -97,7 +97,12 @@ public final class RankFunctions {
     }
 
     private double valueAt(RankedValues values, long rank) {
-        return Objects.requireNonNull(searches.get(values.search()), "no such search")
-                .valueAt(values, rank);
+        double value = Double.NaN;
+        for (long number : values.searches()) {
+            value =
+                    Objects.requireNonNull(searches.get(number), "no such search")
+                            .valueAt(values, rank);
+        }
+        return value;
     }
 }

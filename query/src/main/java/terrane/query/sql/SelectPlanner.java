@@ -26,6 +26,7 @@ import terrane.query.sql.analyze.QueryAnalyzer;
 import terrane.query.sql.analyze.TableReference;
 import terrane.query.sql.cut.SelectCutter;
 import terrane.query.sql.cut.lookup.WindowTotals;
+import terrane.query.sql.cut.relation.BranchRanks;
 import terrane.query.sql.cut.relation.ScanAbility;
 import terrane.query.sql.cut.subquery.NarrowScans;
 import terrane.query.sql.cut.time.BucketFinder;
@@ -281,6 +282,9 @@ public final class SelectPlanner {
             }
         }
         var first = cutAnew(select, ability);
+        if (first.reason().equals(BranchRanks.UNCOUNTED)) {
+            first = cutAnew(select, ScanAbility.UNDIVIDED);
+        }
         boolean isGood =
                 first.query()
                         .filter(cut ->

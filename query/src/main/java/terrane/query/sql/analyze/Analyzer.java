@@ -332,6 +332,7 @@ public final class Analyzer {
                         .forEach(aggregate -> expression(aggregate, source.inPivot()));
                 from.pivotKeys().forEach(key -> pivotKey(key, source));
                 unpivot(from.unpivoted(), source);
+                rewriter.pivot(from, source);
             }
         }
         return named(from, described);

@@ -16,6 +16,8 @@ public interface Rewriter {
 
     void tableFunction(RelationNode relation, Site site);
 
+    void pivot(RelationNode relation, Site site);
+
     void setOperation(QueryNode query, Site site);
 
     void range(QueryNode select, Site site);

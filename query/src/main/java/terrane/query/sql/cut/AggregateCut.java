@@ -11,6 +11,7 @@ import terrane.core.table.ColumnType;
 import terrane.query.plan.CutSelect;
 import terrane.query.plan.OtherQueryException;
 import terrane.query.sql.analyze.SqlType;
+import terrane.query.sql.cut.relation.BranchRanks;
 import terrane.query.sql.cut.relation.CountedQuantiles;
 import terrane.query.sql.cut.relation.CutScope;
 import terrane.query.sql.cut.relation.FlatRelation;
@@ -263,6 +264,10 @@ final class AggregateCut {
             var orders = call.node().path("order_bys").path("orders").valueStream().toList();
             if (!orders.isEmpty()) {
                 return ordered(orders);
+            }
+            var ofBranch = BranchRanks.of(call);
+            if (ofBranch.isPresent()) {
+                return ranks(ofBranch.get());
             }
             var micros =
                     name.matches("min|max") && all.size() == 1
@@ -595,6 +600,13 @@ final class AggregateCut {
                             wholeBuckets(builder.build(value)),
                             type.isWideDecimal(),
                             type::restored);
+        }
+
+        private String ranks(BranchRanks ranks) {
+            unless(canCompute(ranks.value()), BranchRanks.UNCOUNTED);
+            var real = builder.build(ranks.value(), ScanType.DOUBLE);
+            return "string_agg(%s, ',')"
+                    .formatted(buckets(ranks.onlyFinite() ? CountedQuantiles.finite(real) : real));
         }
 
         private String wholeBuckets(RowExpr whole) {

@@ -8,6 +8,7 @@ import terrane.query.plan.CutSelect;
 import terrane.query.plan.CutSelect.ConstantQuery;
 import terrane.query.sql.analyze.Binder;
 import terrane.query.sql.cut.join.JoinFilter;
+import terrane.query.sql.cut.relation.BranchRanks;
 import terrane.query.sql.cut.relation.CommonTables;
 import terrane.query.sql.cut.relation.FlatRelation;
 import terrane.query.sql.cut.relation.PieceLabels;
@@ -215,7 +216,9 @@ final class CutParts {
                         .filter(path -> path.size() == 3)
                         .map(List::getLast)
                         .collect(Collectors.toUnmodifiableSet());
-        return new CutSelect.Query(print.apply(query), needs);
+        String sql = print.apply(query);
+        unless(!BranchRanks.isLeftIn(sql), BranchRanks.UNCOUNTED);
+        return new CutSelect.Query(sql, needs);
     }
 
     private CutSelect.Piece piece(Found piece, Function<QueryNode, CutSelect.Query> printer) {

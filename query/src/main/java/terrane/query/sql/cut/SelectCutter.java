@@ -13,6 +13,7 @@ import terrane.query.sql.cut.aggregate.AggregateBranches;
 import terrane.query.sql.cut.join.JoinFilters;
 import terrane.query.sql.cut.join.JoinedWindows;
 import terrane.query.sql.cut.lookup.WindowTotals;
+import terrane.query.sql.cut.pivot.Pivots;
 import terrane.query.sql.cut.relation.CommonTables;
 import terrane.query.sql.cut.relation.CutScope;
 import terrane.query.sql.cut.relation.FlatRelation;
@@ -27,6 +28,7 @@ import terrane.query.sql.cut.subquery.InnerOrder;
 import terrane.query.sql.cut.subquery.RepeatedNames;
 import terrane.query.sql.cut.subquery.SemiJoins;
 import terrane.query.sql.cut.subquery.SubqueryMerge;
+import terrane.query.sql.cut.subquery.UnbeatenRows;
 import terrane.query.sql.cut.subquery.UnusedColumns;
 import terrane.query.sql.cut.union.UnionColumns;
 import terrane.query.sql.cut.union.UnionFirstRows;
@@ -54,6 +56,9 @@ import java.util.stream.Stream;
 
 /// Cuts one planned SELECT at each mention of a table, from the outside in.
 public final class SelectCutter {
+    /// Of tables, after rewrites. A piece may need a second one that lists its tags.
+    private static final int MENTIONS_MAX = CutParts.PIECES_MAX / 2;
+
     private final Binder binder;
     private final QueryDescriber describer;
     private final Instant now;
@@ -117,10 +122,11 @@ public final class SelectCutter {
                         now,
                         ability,
                         new HashMap<>());
-        UnionColumns.rewriteAll(root.node(), scope);
+        Pivots.rewriteAll(root, scans, scope, MENTIONS_MAX);
+        UnbeatenRows.rewriteAll(root, scans, scope);
+        UnionColumns.rewriteAll(root, scope);
         readOnce = CommonTables.readOnce(root);
-        // A piece may need a second one that lists its tags.
-        spareMentions = CutParts.PIECES_MAX / 2 - RelationNode.tablesWithin(tree).size();
+        spareMentions = MENTIONS_MAX - RelationNode.tablesWithin(tree).size();
         cutQuery(root, scope);
         if (sendsLabels) {
             parts.sendLabels(root);

@@ -8,6 +8,7 @@ import terrane.query.sql.analyze.Rewriter;
 import terrane.query.sql.analyze.Site;
 import terrane.query.sql.dialect.Dialect;
 import terrane.query.sql.guard.EqualIntervals;
+import terrane.query.sql.guard.FilteredPivots;
 import terrane.query.sql.narrow.RowComparisons;
 import terrane.query.sql.range.RangeRewriter;
 import terrane.query.sql.range.RangeSource;
@@ -91,6 +92,11 @@ public final class Rules implements Rewriter {
     @Override
     public void column(List<Expr> values, Site site) {
         MixedOperands.convertAll(values, false, site);
+    }
+
+    @Override
+    public void pivot(RelationNode relation, Site site) {
+        FilteredPivots.apply(relation, site);
     }
 
     @Override

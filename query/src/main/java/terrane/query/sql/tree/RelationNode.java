@@ -209,6 +209,19 @@ public record RelationNode(ObjectNode node) {
         return pivotParts("pivot_expressions");
     }
 
+    /// How many combinations of values a PIVOT lists.
+    public long pivotValueCount() {
+        return node.path("pivots")
+                .valueStream()
+                .mapToLong(clause -> clause.path("entries").size())
+                .reduce(1, (one, other) -> Math.min(Integer.MAX_VALUE, one * other));
+    }
+
+    /// Whether DuckDB computes a PIVOT with a FILTER for each value. With more, it groups by them.
+    public boolean isPivotByFilters() {
+        return pivotValueCount() <= 20;
+    }
+
     /// The expressions that an UNPIVOT turns into rows.
     public List<Expr> unpivoted() {
         return node.has("unpivot_names") ? pivotParts("entries") : List.of();

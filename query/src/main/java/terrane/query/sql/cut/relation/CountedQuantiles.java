@@ -106,11 +106,14 @@ public record CountedQuantiles(
 
     /// What the buckets count of a double: `approx_quantile` leaves out NaN and the infinities.
     public RowExpr counted(RowExpr value) {
+        return centered.isEmpty() ? value : finite(value);
+    }
+
+    /// Null in the places of NaN and the infinities.
+    public static RowExpr finite(RowExpr value) {
         var infinity = new RowExpr.RealValue(Double.POSITIVE_INFINITY);
         var isFinite = Operation.LESS.of(Operation.ABS.of(value), infinity);
-        return centered.isEmpty()
-                ? value
-                : Operation.IF.of(isFinite, value, new RowExpr.NullValue(true));
+        return Operation.IF.of(isFinite, value, new RowExpr.NullValue(true));
     }
 
     /// The aggregate, in DuckDB's SQL.

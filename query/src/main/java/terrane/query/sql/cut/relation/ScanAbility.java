@@ -18,8 +18,8 @@ public enum ScanAbility {
     /// The same, with classes of values in the places of tags. Tried once groups were too many.
     CLASSES,
 
-    /// As [#LOOKUPS], but the aggregates of a SELECT share one piece. Tried if their own pieces
-    /// fail.
+    /// As [#LOOKUPS], but the aggregates of a SELECT share one piece, and the branches of a union
+    /// count no percentiles. Tried if their own pieces fail.
     UNDIVIDED,
 
     /// What stands above the last rows of many partitions. Tried once a piece has had too many.

@@ -1,15 +1,13 @@
 package terrane.query.sql.cut.union;
 
 import terrane.query.result.QueryResult.ResultColumn;
-import terrane.query.sql.cut.relation.CommonTables;
 import terrane.query.sql.cut.relation.CutScope;
+import terrane.query.sql.cut.relation.ScopedQueries;
 import terrane.query.sql.cut.relation.Trees;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.Expr.Kind;
 import terrane.query.sql.tree.QueryNode;
 import terrane.query.sql.tree.RelationNode;
-
-import tools.jackson.databind.JsonNode;
 
 import java.util.List;
 
@@ -20,23 +18,12 @@ public final class UnionColumns {
 
     private UnionColumns() {}
 
-    /// For all in a part of a tree that use no column of a query around them.
-    public static void rewriteAll(JsonNode part, CutScope outer) {
-        if (!part.has("cte_map")) {
-            part.forEach(child -> rewriteAll(child, outer));
-            return;
-        }
-        var query = QueryNode.of(part);
-        var scope = outer;
-        for (var entry : CommonTables.of(query)) {
-            rewriteAll(CommonTables.query(entry).node(), scope);
-            scope = scope.with(entry);
-        }
-        for (var field : part.properties()) {
-            if (!field.getKey().equals("cte_map")) {
-                rewriteAll(field.getValue(), scope);
-            }
-        }
+    /// For all that use no column of a query around them.
+    public static void rewriteAll(QueryNode statement, CutScope scope) {
+        ScopedQueries.visit(statement.node(), scope, UnionColumns::visit);
+    }
+
+    private static void visit(QueryNode query, CutScope outer, CutScope scope) {
         if (query.isUnionByName()) {
             rewrite(query, outer, scope);
         } else if (query.kind() == QueryNode.Kind.SET_OPERATION_NODE) {

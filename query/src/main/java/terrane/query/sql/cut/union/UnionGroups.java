@@ -6,6 +6,8 @@ import static terrane.query.sql.cut.relation.GroupedSelect.KEY;
 import terrane.query.plan.OtherQueryException;
 import terrane.query.plan.TableScan;
 import terrane.query.sql.analyze.SqlType;
+import terrane.query.sql.cut.relation.BranchRanks;
+import terrane.query.sql.cut.relation.CountedQuantiles;
 import terrane.query.sql.cut.relation.CutScope;
 import terrane.query.sql.cut.relation.FromColumns;
 import terrane.query.sql.cut.relation.GroupedSelect;
@@ -34,6 +36,7 @@ import java.util.stream.Stream;
 /// these.
 public final class UnionGroups {
     private static final String PART = "__part_";
+    private static final String PERCENTILES = "median|approx_quantile|quantile(_cont|_disc)?";
 
     private final QueryNode select;
     private final CutScope scope;
@@ -134,6 +137,9 @@ public final class UnionGroups {
         if (!call.isDistinct() && takesOneRow(call)) {
             return scope.cast(call.isOrdered() ? firstPart(whole) : bestPart(whole), type.name());
         }
+        if (!call.isDistinct() && call.function().matches(PERCENTILES)) {
+            return scope.cast(percentile(whole), type.name());
+        }
         unless(!call.isOrdered() && call.arguments().size() <= 1, "an aggregate needs all rows");
         if (call.isDistinct()) {
             unless(
@@ -162,6 +168,34 @@ public final class UnionGroups {
                     default -> throw new OtherQueryException(name + " needs all rows");
                 };
         return Trees.copy(scope.binder().parse("CAST(%s AS %s)".formatted(sql, type.name())));
+    }
+
+    /// The buckets of all branches are searched together.
+    private Expr percentile(Expr whole) {
+        var orders = whole.node().path("order_bys").path("orders");
+        var operands = new ArrayList<>(whole.arguments());
+        orders.forEach(order -> operands.addFirst(Expr.of(order.path("expression"))));
+        if (whole.function().equals("median")) {
+            operands.add(Expr.ofNumber("0.5"));
+        }
+        unless(
+                scope.ability().dividesAggregates()
+                        && operands.size() == 2
+                        && !whole.hasNamedArgument(),
+                "a percentile needs all rows");
+        var value = operands.getFirst();
+        var fraction = operands.getLast();
+        var quantiles =
+                CountedQuantiles.of(
+                                whole.function(),
+                                type(value),
+                                fraction,
+                                type(fraction),
+                                scope.binder())
+                        .map(each -> Trees.isDescending(orders.path(0)) ? each.descending() : each)
+                        .orElseThrow(() -> new OtherQueryException("a percentile needs all rows"));
+        var ranks = new BranchRanks(value, quantiles.centered().isPresent());
+        return Trees.copy(scope.binder().parse(quantiles.sql(part(ranks.insteadOf(whole)))));
     }
 
     private Expr ofNumber(Expr whole) {
