@@ -94,6 +94,14 @@ public final class OrdinaryQueries {
             newest-of-union: SELECT DISTINCT ON (hostname) hostname, usage_user FROM (FROM %1$s \
               WHERE usage_idle > 50 UNION ALL BY NAME SELECT * EXCLUDE (rack) FROM %1$s WHERE \
               usage_idle <= 50) ORDER BY hostname, greptime_timestamp DESC
+            union-medians: SELECT hostname, median(usage) FROM (SELECT hostname, usage_user AS \
+              usage FROM %1$s UNION ALL SELECT hostname, usage_system FROM %1$s) GROUP BY hostname
+            pivot: SELECT * FROM (SELECT date_trunc('hour', greptime_timestamp) AS hour, team, \
+              usage_user FROM %1$s) PIVOT (avg(usage_user) FOR team IN ('SF', 'NYC', 'LON', 'CHI'))
+            unpivot: SELECT name, team, avg(value) FROM (UNPIVOT %1$s ON COLUMNS('^usage_')) GROUP \
+              BY ALL
+            no-later-row: SELECT * FROM %1$s AS a WHERE NOT EXISTS (SELECT 1 FROM %1$s WHERE \
+              hostname = a.hostname AND greptime_timestamp > a.greptime_timestamp)
             far-page: SELECT * FROM %1$s ORDER BY greptime_timestamp, hostname LIMIT 100 OFFSET \
               1000000
             sorted-page: SELECT * FROM %1$s ORDER BY usage_user DESC, greptime_timestamp, hostname \
