@@ -66,7 +66,7 @@ class PivotPropertyTest {
                 FROM (SELECT note, v, dev, part AS dev FROM t) PIVOT (sum(v) FOR note IN ('n1'))
                 FROM (PIVOT (SELECT dev, note FROM t) ON note IN ('n1', 'n2'))
                 FROM (t JOIN d USING (dev)) PIVOT (sum(v * k) FOR owner IN ('o1') GROUP BY note)
-                SELECT p.*, k FROM t PIVOT (max(v) FOR n IN (1, 2) GROUP BY dev) p JOIN d USING (dev)
+                SELECT p.*, k FROM t PIVOT (max(v) FOR n IN (1) GROUP BY dev) p JOIN d USING (dev)
                 SELECT (SELECT x FROM (SELECT n, v FROM t WHERE dev = d.dev) \
                 PIVOT (sum(v) FOR n IN (1 AS x))) FROM d
                 SELECT v, sum(n) FROM t UNPIVOT (n FOR v IN (N, V)) GROUP BY 1

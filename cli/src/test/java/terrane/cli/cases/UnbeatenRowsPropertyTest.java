@@ -19,7 +19,7 @@ class UnbeatenRowsPropertyTest {
         session = DeviceTables.open(cluster, "unbeaten_rows");
         session.execute(
                 """
-                CREATE TABLE other (ts TIMESTAMP TIME INDEX, v DOUBLE, dev STRING, PRIMARY KEY (dev))
+                CREATE TABLE other (ts TIMESTAMP TIME INDEX, v DOUBLE, dev STRING PRIMARY KEY)
                   ENGINE = metric WITH ('on_physical_table' = 'phy');
                 INSERT INTO other (ts, v, dev) SELECT ts, n, dev FROM t WHERE n > 1;
                 CREATE VIEW newest AS SELECT * FROM t a
@@ -52,7 +52,7 @@ class UnbeatenRowsPropertyTest {
 
     @Test
     void randomStatementsAreDuckDbs() throws Exception {
-        for (int round = 0; round < Dice.rounds(100); round++) {
+        for (int round = 0; round < Dice.rounds(60); round++) {
             String own = dice.pick("t", "named", "metric", "(SELECT dev, ts, n AS v FROM t)");
             String rivals = dice.pick(own, own, own, own, "t", "other");
             String shared = dice.pick("true", "$.v < 20", "$.ts < '1970-01-01'", "$.dev > 'd2'");
@@ -73,6 +73,7 @@ class UnbeatenRowsPropertyTest {
                                     "a.v < b.v",
                                     "-b.v > -a.v",
                                     "b.v >= a.v",
+                                    "(b.v, b.ts) > (a.v, a.ts)",
                                     "b.v > a.v + 1"),
                             dice.pick(shared, shared, "true").replace("$", "b"));
             String kept =

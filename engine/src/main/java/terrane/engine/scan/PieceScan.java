@@ -16,7 +16,6 @@ import terrane.core.scan.Windows;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.engine.aggregate.SourceSeparation;
-import terrane.engine.compute.LabelColumns;
 import terrane.engine.compute.PieceWorker;
 import terrane.engine.filter.LabelChoice;
 import terrane.engine.filter.PassedRows;
@@ -45,6 +44,7 @@ import terrane.engine.series.WantedSeries;
 import terrane.engine.share.FirstRowShares;
 import terrane.engine.statistics.ExprRanges;
 import terrane.engine.statistics.RowGroup;
+import terrane.engine.tags.LabelColumns;
 import terrane.engine.version.HiddenRows;
 import terrane.engine.window.BucketChoice;
 import terrane.engine.window.WindowStage;
@@ -713,7 +713,7 @@ final class PieceScan {
             var parts = new ArrayList<ScanPart>();
             PieceWorker.Spill spill =
                     found -> {
-                        parts.addAll(ArrowRows.parts(allocator, labels.addTo(found)));
+                        parts.addAll(encode(found));
                         return bytes(parts);
                     };
             var windows = computed().windows();
@@ -748,7 +748,7 @@ final class PieceScan {
             }
             for (var worker : workers) {
                 region.rowsRead().add(windows.isPresent() ? 0 : worker.rowsRead());
-                parts.addAll(ArrowRows.parts(allocator, labels.addTo(worker.result())));
+                parts.addAll(encode(worker.result()));
             }
             checkRows(workers, parts);
             hasFailed = false;
@@ -762,6 +762,11 @@ final class PieceScan {
                 unfinished.clear();
             }
         }
+    }
+
+    private List<ScanPart> encode(PieceWorker.Found found) throws IOException {
+        var all = labels.addTo(found.columns(), found.rowCount());
+        return ArrowRows.parts(allocator, new PieceWorker.Found(found.rowCount(), all));
     }
 
     private @Nullable Task take() {

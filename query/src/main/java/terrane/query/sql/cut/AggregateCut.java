@@ -265,10 +265,6 @@ final class AggregateCut {
             if (!orders.isEmpty()) {
                 return ordered(orders);
             }
-            var ofBranch = BranchRanks.of(call);
-            if (ofBranch.isPresent()) {
-                return ranks(ofBranch.get());
-            }
             var micros =
                     name.matches("min|max") && all.size() == 1
                             ? duration(all.getFirst())
@@ -311,6 +307,7 @@ final class AggregateCut {
                                         covariance(0, 0, 0),
                                         covariance(1, 1, 0));
                 case "mode:1" -> mode();
+                case "string_agg:2" -> ranksOfBranch();
                 case "median:1" -> quantile(written.argument(0), Expr.ofNumber("0.5"));
                 case "quantile_cont:2", "quantile_disc:2", "quantile:2", "approx_quantile:2" ->
                         quantile(written.argument(0), all.getLast());
@@ -602,7 +599,11 @@ final class AggregateCut {
                             type::restored);
         }
 
-        private String ranks(BranchRanks ranks) {
+        private String ranksOfBranch() {
+            var ranks =
+                    BranchRanks.of(call)
+                            .orElseThrow(
+                                    () -> new OtherQueryException("string_agg needs all rows"));
             unless(canCompute(ranks.value()), BranchRanks.UNCOUNTED);
             var real = builder.build(ranks.value(), ScanType.DOUBLE);
             return "string_agg(%s, ',')"

@@ -89,7 +89,7 @@ record PivotFilters(RelationNode pivot, List<Expr> keys, CutScope scope) {
             }
             tests.add(SqlNodes.and(equalities));
         }
-        return tests;
+        return List.copyOf(tests);
     }
 
     /// The parser has turned names into their texts.

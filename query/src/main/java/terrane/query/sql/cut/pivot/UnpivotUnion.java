@@ -2,7 +2,6 @@ package terrane.query.sql.cut.pivot;
 
 import terrane.query.result.QueryResult.ResultColumn;
 import terrane.query.sql.cut.relation.CutScope;
-import terrane.query.sql.cut.relation.Projection;
 import terrane.query.sql.cut.relation.Trees;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.QueryNode;
@@ -10,7 +9,6 @@ import terrane.query.sql.tree.RelationNode;
 import terrane.query.sql.tree.SqlNodes;
 
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -30,13 +28,8 @@ record UnpivotUnion(RelationNode unpivot, CutScope scope) {
                 || !CutScope.isPlain(columns.getLast().type())) {
             return Optional.empty();
         }
-        String shape = String.join(" UNION ALL ", Collections.nCopies(entries.size(), "SELECT 0"));
-        var union = scope.binder().parse("(%s)".formatted(shape)).subquery().copy();
-        var branches = Projection.branches(union);
-        for (int i = 0; i < entries.size(); i++) {
-            branches.get(i).become(branch(entries.get(i), columns));
-        }
-        return Optional.of(union);
+        return Optional.of(
+                scope.unionOfAll(entries.stream().map(each -> branch(each, columns)).toList()));
     }
 
     /// @return none unless all are plain columns
@@ -59,7 +52,7 @@ record UnpivotUnion(RelationNode unpivot, CutScope scope) {
                                     written.alias().orElse(each.name()),
                                     each.type())));
         }
-        return entries;
+        return List.copyOf(entries);
     }
 
     private static boolean choosesColumns(Expr entry) {

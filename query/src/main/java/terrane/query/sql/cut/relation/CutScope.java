@@ -14,6 +14,7 @@ import terrane.query.sql.tree.RelationNode;
 import tools.jackson.databind.JsonNode;
 
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -89,6 +90,17 @@ public record CutScope(
     /// @param type as DuckDB calls it
     public Expr cast(Expr value, String type) {
         return Trees.copy(binder.parse("CAST(x AS %s)".formatted(type))).withChild(value);
+    }
+
+    /// @param branches are copied
+    public QueryNode unionOfAll(List<QueryNode> branches) {
+        String shape = String.join(" UNION ALL ", Collections.nCopies(branches.size(), "SELECT 0"));
+        var union = binder.parse("(%s)".formatted(shape)).subquery().copy();
+        var places = Projection.branches(union);
+        for (int i = 0; i < branches.size(); i++) {
+            places.get(i).become(branches.get(i));
+        }
+        return union;
     }
 
     public boolean hasCollation(QueryNode query) {

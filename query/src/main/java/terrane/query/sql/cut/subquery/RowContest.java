@@ -31,8 +31,7 @@ record RowContest(
 
     /// @param select reads the first mention
     /// @param conditions of the pairs; a name there is of the rivals if they have it
-    /// @return empty unless a row that the SELECT would keep without them is among the rivals of
-    ///   others
+    /// @return empty unless they have this form, and both mentions have the same rows
     static Optional<RowContest> of(
             QueryNode select,
             FlatRelation own,
@@ -128,7 +127,8 @@ record RowContest(
                         || compared().anyMatch(each -> within(own, each).equals(resolved)));
     }
 
-    private Stream<Expr> compared() {
+    /// The keys and the value.
+    Stream<Expr> compared() {
         return Stream.concat(keys.stream(), Stream.of(value));
     }
 

@@ -8,7 +8,6 @@ import terrane.query.plan.TableScan;
 import terrane.query.sql.cut.relation.CutScope;
 import terrane.query.sql.cut.relation.FlatRelation;
 import terrane.query.sql.cut.relation.JoinTree;
-import terrane.query.sql.cut.relation.Projection;
 import terrane.query.sql.cut.relation.ScopedQueries;
 import terrane.query.sql.cut.relation.Trees;
 import terrane.query.sql.tree.Expr;
@@ -122,6 +121,12 @@ public final class UnbeatenRows {
     /// @return whether it has changed the relation
     private boolean keepWinners(RelationNode leaf, RowContest contest) {
         var all = withAllRows(leaf, contest.own().scan());
+        // A comparison of rows or lists with nulls in them is not the order of a window.
+        var compared = QueryNode.select(contest.compared().toList(), all);
+        if (!scope.columnsAlone(compared).stream()
+                .allMatch(each -> CutScope.isPlain(each.type()))) {
+            return false;
+        }
         var present =
                 contest.nullable().map(each -> Expr.of(SqlNodes.isNotNull(each.node()))).toList();
         var first = rows(all, contest, present);
@@ -134,11 +139,8 @@ public final class UnbeatenRows {
                             present.stream()
                                     .map(each -> isNull(each.operands().getFirst()).node())
                                     .toList());
-            winners = scope.binder().parse("(SELECT 0 UNION ALL SELECT 0)").subquery().copy();
-            Projection.branches(winners).getFirst().become(first);
-            Projection.branches(winners)
-                    .getLast()
-                    .become(rows(all, contest, List.of(Expr.of(absent))));
+            winners =
+                    scope.unionOfAll(List.of(first, rows(all, contest, List.of(Expr.of(absent)))));
         }
         if (scope.typeAlone(winners).isEmpty()) {
             return false;
@@ -152,7 +154,8 @@ public final class UnbeatenRows {
                 SqlNodes.isNotNull(Trees.copy(value).node()).put("type", "OPERATOR_IS_NULL"));
     }
 
-    /// A copy of a relation. Its scan lacks the rows that the SELECT drops, and these may win.
+    /// A copy of a relation whose scan has the rows that the SELECT drops too, because they may
+    /// win.
     private RelationNode withAllRows(RelationNode leaf, TableScan scan) {
         var spec =
                 new ScanRequest(

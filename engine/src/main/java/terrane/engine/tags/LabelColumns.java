@@ -1,4 +1,4 @@
-package terrane.engine.compute;
+package terrane.engine.tags;
 
 import terrane.core.rows.ColumnValues;
 import terrane.core.scan.PieceRequest;
@@ -7,6 +7,7 @@ import terrane.engine.index.LabelText;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 
 /// Gives the result of a piece its [PieceRequest#labels]. It reads the labels of a series once,
@@ -14,19 +15,19 @@ import java.util.Optional;
 public record LabelColumns(PieceRequest request) {
     private static final byte[] NONE = {};
 
-    /// @param found has the columns of [PieceRequest#withLabelText], and any partial aggregates
-    public PieceWorker.Found addTo(PieceWorker.Found found) {
-        if (request.labels().isEmpty() || found.rowCount() == 0) {
+    /// @param found the columns of [PieceRequest#withLabelText], and any partial aggregates
+    public List<ColumnValues> addTo(List<ColumnValues> found, int rowCount) {
+        if (request.labels().isEmpty() || rowCount == 0) {
             return found;
         }
         int place = request.withLabelText().rows().columnIds().indexOf(MetricTables.LABELS_COLUMN);
-        var columns = new ArrayList<>(found.columns());
+        var columns = new ArrayList<>(found);
         boolean isWanted = place < request.rows().columnIds().size();
         var texts = (ColumnValues.Bytes) (isWanted ? columns.get(place) : columns.remove(place));
         for (var name : request.labels()) {
-            columns.add(label(texts, found.rowCount(), name));
+            columns.add(label(texts, rowCount, name));
         }
-        return new PieceWorker.Found(found.rowCount(), columns);
+        return List.copyOf(columns);
     }
 
     private static ColumnValues label(ColumnValues.Bytes texts, int rowCount, String name) {
