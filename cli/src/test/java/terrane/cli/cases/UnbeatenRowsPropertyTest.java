@@ -38,6 +38,9 @@ class UnbeatenRowsPropertyTest {
         var queries =
                 """
                 SELECT * FROM newest
+                SELECT * FROM t a WHERE (SELECT count(*) FROM t WHERE dev = a.dev AND ts > a.ts) < 3
+                SELECT * FROM t a ANTI JOIN t b ON b.dev = a.dev \
+                AND (b.v > a.v OR (b.v = a.v AND b.ts > a.ts))
                 SELECT owner, sum(v) FROM newest JOIN d USING (dev) WHERE v > 3 GROUP BY 1
                 SELECT a.* FROM metric a LEFT JOIN metric b ON a.dev = b.dev AND a.ts < b.ts \
                 WHERE b.ts IS NULL
@@ -73,6 +76,8 @@ class UnbeatenRowsPropertyTest {
                                     "a.v < b.v",
                                     "-b.v > -a.v",
                                     "b.v >= a.v",
+                                    "(b.v > a.v OR (b.v = a.v AND b.ts < a.ts))",
+                                    "(b.ts < a.ts OR (b.ts = a.ts AND b.v > a.v))",
                                     "(b.v, b.ts) > (a.v, a.ts)",
                                     "b.v > a.v + 1"),
                             dice.pick(shared, shared, "true").replace("$", "b"));
@@ -86,6 +91,9 @@ class UnbeatenRowsPropertyTest {
             String rest =
                     dice.pick(
                             "WHERE %3$s AND NOT EXISTS (SELECT 1 FROM %1$s b WHERE %2$s)",
+                            "WHERE %3$s AND (SELECT count(*) FROM %1$s b WHERE %2$s) "
+                                    + dice.pick("< 3", "<= 1", "= 0", "< 0", "= 1"),
+                            "ANTI JOIN %1$s b ON %2$s WHERE %3$s",
                             "LEFT JOIN %1$s b ON %2$s WHERE %3$s AND "
                                     + dice.pick("b.ts", "b.dev", "b.v")
                                     + " IS NULL");

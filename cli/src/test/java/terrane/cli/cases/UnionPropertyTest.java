@@ -71,6 +71,7 @@ class UnionPropertyTest {
     void fewRowsAreSent() throws Exception {
         var queries =
                 """
+                SELECT count(*) FROM $ WHERE v > (SELECT median(v) FROM t)
                 SELECT dev, median(v), quantile_cont(v * 2, 0.75) FROM $ GROUP BY ALL
                 SELECT dev, src, sum(v), arg_max(v, ts), min_by(dev, v) FROM $ GROUP BY ALL
                 SELECT dev, src, last(v ORDER BY ts), round(stddev(v), 6) FROM $ GROUP BY ALL
@@ -180,6 +181,7 @@ class UnionPropertyTest {
                             "src IS NULL OR v < 3",
                             "owner = 'o1' AND ts > 0",
                             "v > (SELECT avg(k) FROM d)",
+                            "v > (SELECT quantile_cont(v, 0.9) FROM u)",
                             "u.dev NOT IN (SELECT dev FROM moves WHERE k = 9 AND dev > '')");
             String whole =
                     "WITH u AS (%s) SELECT %s"

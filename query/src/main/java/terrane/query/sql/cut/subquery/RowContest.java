@@ -17,14 +17,16 @@ import java.util.stream.Stream;
 /// table with equal keys and a greater value, or a less one. The expressions are over the first
 /// mention, as they are written.
 ///
+/// @param order the value, and perhaps the time for equal values
 /// @param entry conditions of the SELECT, which the rivals must meet too
 record RowContest(
         FlatRelation own,
         FlatRelation rivals,
         List<Expr> keys,
-        Expr value,
-        boolean isWonByGreatest,
+        List<Order> order,
         List<Expr> entry) {
+    record Order(Expr value, boolean isWonByGreatest) {}
+
     /// For each strict inequality, whether its left operand is the greater one.
     private static final Map<String, Boolean> INEQUALITIES =
             Map.of("COMPARE_GREATERTHAN", true, "COMPARE_LESSTHAN", false);
@@ -39,32 +41,63 @@ record RowContest(
             List<Expr> conditions,
             FunctionKinds functions) {
         var keys = new ArrayList<Expr>();
-        var values = new ArrayList<Expr>();
-        boolean isWonByGreatest = false;
+        var orders = new ArrayList<List<Order>>();
         var ofRivals = new ArrayList<>(resolved(rivals));
         for (var condition : conditions) {
-            var alone = within(rivals, condition);
-            var side = ownSide(condition, own, rivals);
-            var isLeftGreater = INEQUALITIES.get(condition.node().path("type").asString(""));
             if (!Trees.isStable(condition, functions) || condition.has(Expr.Kind.LAMBDA)) {
                 return Optional.empty();
-            } else if (alone.isPresent()) {
+            }
+            var alone = within(rivals, condition);
+            var key = key(condition, own, rivals);
+            if (alone.isPresent()) {
                 alone.filter(each -> !Trees.isTrue(each)).ifPresent(ofRivals::add);
-            } else if (side.isPresent() && condition.isForm("COMPARE_EQUAL")) {
-                keys.add(Trees.copy(side.get()));
-            } else if (side.isPresent() && isLeftGreater != null) {
-                values.add(Trees.copy(side.get()));
-                isWonByGreatest = isLeftGreater != side.get().isAt(condition.operands().getFirst());
+            } else if (key.isPresent()) {
+                keys.add(key.get());
             } else {
-                return Optional.empty();
+                orders.add(
+                        order(condition, own, rivals)
+                                .map(List::of)
+                                .orElseGet(() -> withTies(condition, own, rivals)));
             }
         }
-        var entry = entry(select, own, ofRivals);
-        return values.size() == 1 && own.isClosed() && rivals.isClosed() && entry.isPresent()
-                ? Optional.of(
-                        new RowContest(
-                                own, rivals, keys, values.getFirst(), isWonByGreatest, entry.get()))
-                : Optional.empty();
+        return entry(select, own, ofRivals)
+                .filter(_ -> orders.size() == 1 && !orders.getFirst().isEmpty())
+                .filter(_ -> own.isClosed() && rivals.isClosed())
+                .map(entry -> new RowContest(own, rivals, keys, orders.getFirst(), entry));
+    }
+
+    private static Optional<Expr> key(Expr condition, FlatRelation own, FlatRelation rivals) {
+        return ownSide(condition, own, rivals)
+                .filter(_ -> condition.isForm("COMPARE_EQUAL"))
+                .map(Trees::copy);
+    }
+
+    private static Optional<Order> order(Expr condition, FlatRelation own, FlatRelation rivals) {
+        var isLeftGreater = INEQUALITIES.get(condition.node().path("type").asString(""));
+        if (isLeftGreater == null) {
+            return Optional.empty();
+        }
+        var left = condition.operands().getFirst();
+        return ownSide(condition, own, rivals)
+                .map(side -> new Order(Trees.copy(side), isLeftGreater != side.isAt(left)));
+    }
+
+    /// Of `b.v > a.v OR (b.v = a.v AND b.ts > a.ts)`. Another value than the time may be null.
+    ///
+    /// @return none for any other condition
+    private static List<Order> withTies(Expr condition, FlatRelation own, FlatRelation rivals) {
+        if (!condition.isForm("CONJUNCTION_OR") || condition.operands().size() != 2) {
+            return List.of();
+        }
+        var tie = Trees.conjuncts(condition.operands().getLast()).toList();
+        var first =
+                order(condition.operands().getFirst(), own, rivals)
+                        .filter(each ->
+                                key(tie.getFirst(), own, rivals).equals(Optional.of(each.value())));
+        var second = order(tie.getLast(), own, rivals).filter(each -> isTime(own, each.value()));
+        return tie.size() == 2 && first.isPresent() && second.isPresent()
+                ? List.of(first.get(), second.get())
+                : List.of();
     }
 
     /// @param ofRivals resolved
@@ -112,7 +145,7 @@ record RowContest(
                 .findFirst();
     }
 
-    /// The keys and the value, unless they are the time.
+    /// The keys and values, but for the time.
     Stream<Expr> nullable() {
         return compared().filter(each -> !isTime(own, each));
     }
@@ -127,9 +160,9 @@ record RowContest(
                         || compared().anyMatch(each -> within(own, each).equals(resolved)));
     }
 
-    /// The keys and the value.
+    /// The keys, and then the values of the order.
     Stream<Expr> compared() {
-        return Stream.concat(keys.stream(), Stream.of(value));
+        return Stream.concat(keys.stream(), order.stream().map(Order::value));
     }
 
     private static boolean isTime(FlatRelation relation, Expr written) {

@@ -19,11 +19,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Finds the SELECTs that keep a row only if no other row of its table with equal keys is later, or
-/// greater: by `NOT EXISTS`, or by `LEFT JOIN … IS NULL`. They then read the rows with the rank 1,
-/// which a scan finds in one snapshot.
+/// Finds the SELECTs that keep a row only if no other row of its table with equal keys is later or
+/// greater, or only a few are: by `NOT EXISTS`, a count, `ANTI JOIN` or `LEFT JOIN … IS NULL`. They
+/// then read the rows with the first ranks, which a scan finds in one snapshot.
 public final class UnbeatenRows {
     private final QueryNode select;
     private final Map<String, TableScan> scans;
@@ -47,31 +48,67 @@ public final class UnbeatenRows {
     }
 
     private void rewrite() {
-        if (select.node().has("sample")) {
+        if (select.kind() != QueryNode.Kind.SELECT_NODE || select.node().has("sample")) {
             return;
         }
         for (var condition : Trees.conjuncts(select)) {
-            if (condition.isForm("OPERATOR_NOT")) {
-                replaceNotExists(condition);
+            var first = condition.operands().stream().findFirst().orElse(condition);
+            if (condition.isForm("OPERATOR_NOT") && isExists(first)) {
+                replaceSubquery(condition, first.subquery(), 1);
             } else if (condition.isForm("OPERATOR_IS_NULL")) {
-                replaceJoins(condition.operands().getFirst());
+                joins("LEFT").forEach(join -> replaceLeftJoin(join, first));
+            } else if (condition.is(Expr.Kind.COMPARISON) && first.isScalarSubquery()) {
+                replaceCount(condition, first.subquery());
+            }
+        }
+        for (var join : joins("ANTI")) {
+            if (contest(join).filter(each -> keepWinners(join.left(), each, 1)).isPresent()) {
+                SqlNodes.replace(join.node(), join.left().node());
             }
         }
     }
 
-    private void replaceNotExists(Expr condition) {
-        var test = condition.operands().getFirst();
-        if (!test.node().path("subquery_type").asString("").equals("EXISTS")
-                || !FlatRelation.isPlain(test.subquery(), scope.functions())
-                || Trees.conjuncts(test.subquery()).stream()
-                        .anyMatch(each -> Trees.hasAlias(each, test.subquery()))) {
+    private static boolean isExists(Expr test) {
+        return test.node().path("subquery_type").asString("").equals("EXISTS");
+    }
+
+    /// For `(SELECT count(*) …) < 3`, also with `<=`, and with `= 0`.
+    private void replaceCount(Expr condition, QueryNode subquery) {
+        long bound =
+                condition
+                        .operands()
+                        .getLast()
+                        .digits()
+                        .filter(each -> each.matches("[0-9]{1,6}"))
+                        .map(Long::parseLong)
+                        .orElse(-1L);
+        boolean isAtMost =
+                condition.isForm("COMPARE_LESSTHANOREQUALTO")
+                        || (condition.isForm("COMPARE_EQUAL") && bound == 0);
+        long ranks = isAtMost ? bound + 1 : condition.isForm("COMPARE_LESSTHAN") ? bound : 0;
+        var items = subquery.items();
+        if (ranks > 0
+                && items.size() == 1
+                && items.getFirst().function().equals("count_star")
+                && !items.getFirst().node().has("filter")
+                && items.getFirst().is(Expr.Kind.FUNCTION)) {
+            var rows = subquery.copy();
+            rows.replaceItems(List.of(Expr.ofInteger(1)));
+            replaceSubquery(condition, rows, ranks);
+        }
+    }
+
+    /// @param ranks the condition holds if the subquery has fewer rows
+    private void replaceSubquery(Expr condition, QueryNode query, long ranks) {
+        var conditions = Trees.conjuncts(query);
+        if (!FlatRelation.isPlain(query, scope.functions())
+                || conditions.stream().anyMatch(each -> Trees.hasAlias(each, query))) {
             return;
         }
-        var query = test.subquery();
         var rivals = FlatRelation.of(query.from(), scans, scope.binder());
         for (var leaf : JoinTree.kept(select.from())) {
-            var contest = rivals.flatMap(each -> contest(leaf, each, Trees.conjuncts(query)));
-            if (contest.isPresent() && keepWinners(leaf, contest.get())) {
+            var contest = rivals.flatMap(each -> contest(leaf, each, conditions));
+            if (contest.isPresent() && keepWinners(leaf, contest.get(), ranks)) {
                 condition.become(scope.binder().parse("true"));
                 return;
             }
@@ -79,23 +116,27 @@ public final class UnbeatenRows {
     }
 
     /// @param tested is null in the rows that the SELECT keeps
-    private void replaceJoins(Expr tested) {
-        for (var join : select.from().withParts().toList()) {
-            if (join.kind() != RelationNode.Kind.JOIN
-                    || !JoinTree.plainType(join).equals("LEFT")
-                    || join.isAsOf()
-                    || !JoinTree.isKept(join.left(), select.from())) {
-                continue;
-            }
-            var conditions = join.conditions().stream().flatMap(Trees::conjuncts).toList();
-            var contest =
-                    FlatRelation.within(select, join.right(), scans, scope.binder())
-                            .flatMap(rivals -> contest(join.left(), rivals, conditions))
-                            .filter(each -> each.isPresentInRivals(tested));
-            if (contest.isPresent() && keepWinners(join.left(), contest.get())) {
-                join.joinOn(Trees.copy(scope.binder().parse("false")));
-            }
+    private void replaceLeftJoin(RelationNode join, Expr tested) {
+        var contest = contest(join).filter(each -> each.isPresentInRivals(tested));
+        if (contest.isPresent() && keepWinners(join.left(), contest.get(), 1)) {
+            join.joinOn(Trees.copy(scope.binder().parse("false")));
         }
+    }
+
+    /// Those of a type whose rows no other join fills with nulls.
+    private List<RelationNode> joins(String type) {
+        return select.from()
+                .withParts()
+                .filter(join -> join.kind() == RelationNode.Kind.JOIN && !join.isAsOf())
+                .filter(join -> JoinTree.plainType(join).equals(type))
+                .filter(join -> JoinTree.isKept(join.left(), select.from()))
+                .toList();
+    }
+
+    private Optional<RowContest> contest(RelationNode join) {
+        var conditions = join.conditions().stream().flatMap(Trees::conjuncts).toList();
+        return FlatRelation.within(select, join.right(), scans, scope.binder())
+                .flatMap(rivals -> contest(join.left(), rivals, conditions));
     }
 
     private Optional<RowContest> contest(
@@ -119,7 +160,7 @@ public final class UnbeatenRows {
     }
 
     /// @return whether it has changed the relation
-    private boolean keepWinners(RelationNode leaf, RowContest contest) {
+    private boolean keepWinners(RelationNode leaf, RowContest contest, long ranks) {
         var all = withAllRows(leaf, contest.own().scan());
         // A comparison of rows or lists with nulls in them is not the order of a window.
         var compared = QueryNode.select(contest.compared().toList(), all);
@@ -130,7 +171,7 @@ public final class UnbeatenRows {
         var present =
                 contest.nullable().map(each -> Expr.of(SqlNodes.isNotNull(each.node()))).toList();
         var first = rows(all, contest, present);
-        first.node().set("qualify", hasFirstRank(contest).node());
+        first.node().set("qualify", hasRankUpTo(ranks, contest).node());
         var winners = first;
         if (!present.isEmpty()) {
             // Nothing is equal to a null or greater than it.
@@ -174,21 +215,25 @@ public final class UnbeatenRows {
         return Trees.select(QueryNode.allOf(all).items(), all, conditions).copy();
     }
 
-    private Expr hasFirstRank(RowContest contest) {
-        var keys = new ArrayList<String>();
-        contest.keys().forEach(_ -> keys.add("k" + keys.size()));
+    private Expr hasRankUpTo(long last, RowContest contest) {
+        var compared = contest.compared().toList();
+        var names = IntStream.range(0, compared.size()).mapToObj(place -> "c" + place).toList();
+        var keys = names.subList(0, contest.keys().size());
+        var order = new ArrayList<String>();
+        for (var each : contest.order()) {
+            order.add(
+                    names.get(keys.size() + order.size())
+                            + (each.isWonByGreatest() ? " DESC" : " ASC"));
+        }
         String sql =
-                "rank() OVER (%s ORDER BY v %s NULLS LAST) = 1"
+                "rank() OVER (%s ORDER BY %s) <= %d"
                         .formatted(
                                 keys.isEmpty() ? "" : "PARTITION BY " + String.join(", ", keys),
-                                contest.isWonByGreatest() ? "DESC" : "ASC");
+                                String.join(", ", order),
+                                last);
         return Trees.replaceNames(
                         scope.binder().parse(sql),
-                        name -> {
-                            int place = keys.indexOf(name.path().getFirst());
-                            return Optional.of(
-                                    place < 0 ? contest.value() : contest.keys().get(place));
-                        })
+                        name -> Optional.of(compared.get(names.indexOf(name.path().getFirst()))))
                 .orElseThrow();
     }
 }

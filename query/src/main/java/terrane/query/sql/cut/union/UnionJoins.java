@@ -25,6 +25,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Gives each branch of a UNION ALL the joins of the SELECT above it, and the conditions with
@@ -33,9 +34,11 @@ public final class UnionJoins {
     private static final String JOINED = "__joined";
     private static final String BRANCH = "__branch";
 
-    /// Their results do not depend on the order of their rows.
-    private static final Set<String> UNORDERED =
-            Set.of("count", "count_star", "sum", "avg", "min", "max");
+    /// Their results do not depend on the order of their rows, but for rounding and estimates.
+    private static final Pattern UNORDERED =
+            Pattern.compile(
+                    "count(_star)?|sum|avg|min|max|median|(approx_)?quantile(_cont|_disc)?"
+                            + "|variance|stddev|(var|stddev)_(pop|samp)");
 
     private final QueryNode select;
     private final int place;
@@ -147,7 +150,7 @@ public final class UnionJoins {
     private boolean dependsOnOrder(Expr call) {
         return call.is(Kind.WINDOW)
                 || (Trees.isAggregate(call, scope.functions())
-                        && !UNORDERED.contains(call.function()));
+                        && !UNORDERED.matcher(call.function()).matches());
     }
 
     /// A bare name may be an alias, so it stays, and so does the name of the column it may mean.
