@@ -104,5 +104,13 @@ PIVOT (count(*) FILTER (m > 0), sum(n) FILTER (m = 0) + 1 AS s, max(n) AS x FOR 
 columns: a_count_star() FILTER (WHERE (m > 0)) | a_s | a_x | b_count_star() FILTER (WHERE (m > 0)) | b_s | b_x
 | 2 | 2 | 4 | 0 | 9 | 8 |
 
-SELECT * FROM cells PIVOT (list(n) FILTER (m > 0), count(*) FOR k IN ('a'));
-error: TRN-006
+SELECT * FROM cells PIVOT (list(n ORDER BY ts) FILTER (m > 0) AS l FOR k IN ('a', 'b'));
+| [null,4] | NULL |
+
+SELECT * FROM cells PIVOT (
+  last(n ORDER BY ts) FILTER (m = 0), first(n ORDER BY ts) FILTER (n > m - 2 AND m > 0),
+  arg_max_null(n, ts) FILTER (n IS NULL OR m = 0), count(DISTINCT m) FILTER (n > 1),
+  percentile_cont(0.5) WITHIN GROUP (ORDER BY m) FILTER (n > 0),
+  string_agg(DISTINCT m::STRING, '+' ORDER BY m::STRING) FILTER (m > 0), hll_count(hll(m) FILTER (m > 0))
+  FOR k IN ('a'));
+| 1 | 4 | NULL | 1 | 2.5 | 5 | 1 |

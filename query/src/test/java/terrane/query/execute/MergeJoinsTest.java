@@ -116,9 +116,9 @@ class MergeJoinsTest {
                                         "$%",
                                         "$%",
                                         "(SELECT 0 AS x, %_s AS %_pad, %_n, %_x, %_b, %_s, %_d,"
-                                            + " core, host, ts FROM $% t WHERE true)",
+                                                + " core, host, ts FROM $% t WHERE true)",
                                         "(SELECT %_n AS %_x, t.%_x AS %_n, %_b, %_s, %_d, core,"
-                                            + " host AS h, h AS host, ts FROM $% t)",
+                                                + " host AS h, h AS host, ts FROM $% t)",
                                         "(FROM $% WHERE %_x > 40)",
                                         "(FROM $% WHERE false)")
                                 .replace("%", right),

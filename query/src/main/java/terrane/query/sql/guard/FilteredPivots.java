@@ -1,94 +1,114 @@
 package terrane.query.sql.guard;
 
-import terrane.core.ErrorCode;
-import terrane.core.TerraneException;
 import terrane.query.sql.analyze.Site;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.RelationNode;
+import terrane.query.sql.tree.SqlNodes;
 
-import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
 /// In a PIVOT with few values, DuckDB puts its own FILTER in the place of that of an aggregate. So
-/// the condition moves into the key, or else into the aggregate's argument.
+/// the aggregate gets nulls in the rows that fail its condition.
 public final class FilteredPivots {
-    private static final String SKIPS_NULLS =
-            "count(_star|_?if)?|sum|avg|mean|min|max|product|median|mad|mode|any_value|string_agg"
-                    + "|bool_(and|or)|bit_(and|or|xor)|(approx_)?quantile(_cont|_disc)?|variance"
-                    + "|(stddev|var)(_pop|_samp)?|approx_count_distinct|arg_?(min|max)"
-                    + "|(min|max)_by|corr|covar_(pop|samp)|regr_.*";
+    private final Expr condition;
+    private final Site site;
 
-    /// Nobody lists it as a value.
-    private static final String NO_VALUE = "__filtered_out";
+    private FilteredPivots(Expr condition, Site site) {
+        this.condition = condition;
+        this.site = site;
+    }
 
-    private FilteredPivots() {}
-
-    /// @throws TerraneException.Rejected if neither is possible
     public static void apply(RelationNode pivot, Site site) {
-        var filters =
-                pivot.pivotAggregates().stream()
-                        .flatMap(item -> calls(item, site))
-                        .map(FilteredPivots::filter)
-                        .toList();
-        if (!pivot.isPivotByFilters() || filters.stream().noneMatch(JsonNode::isObject)) {
-            return;
-        }
-        if (filters.size() == 1) {
-            var key = pivot.pivotKeys().getFirst();
-            site.replace(
-                    key,
-                    where(filters.getFirst(), key.cast("VARCHAR"), Expr.ofText(NO_VALUE), site));
-            return;
-        }
-        for (var item : pivot.pivotAggregates()) {
-            item.nameAs(item.alias().orElseGet(() -> site.binder().heading(item)));
-            for (var call : calls(item, site).filter(each -> filter(each).isObject()).toList()) {
-                site.replace(call, withNulls(call, site));
+        var items = pivot.isPivotByFilters() ? pivot.pivotAggregates() : List.<Expr>of();
+        for (var item : items) {
+            var calls = filteredCalls(item, site).toList();
+            if (!calls.isEmpty() && items.size() > 1 && item.alias().isEmpty()) {
+                item.nameAs(site.binder().heading(item)); // it is a part of the columns' names
+            }
+            for (var call : calls) {
+                var bare = Expr.of(call.unnamed().deepCopy());
+                SqlNodes.removePositions(bare.node());
+                var condition = Expr.of(bare.node().remove("filter"));
+                site.replace(call, new FilteredPivots(condition, site).withNulls(bare));
             }
         }
     }
 
-    private static Stream<Expr> calls(Expr part, Site site) {
+    private static Stream<Expr> filteredCalls(Expr part, Site site) {
         return part.is(Expr.Kind.FUNCTION)
+                        && part.node().has("filter")
                         && site.binder().functions().aggregates().contains(part.function())
                 ? Stream.of(part)
-                : part.operands().stream().flatMap(operand -> calls(operand, site));
+                : part.operands().stream().flatMap(each -> filteredCalls(each, site));
     }
 
-    private static JsonNode filter(Expr call) {
-        return call.node().path("filter");
-    }
-
-    /// The call without its FILTER, over nulls in the rows that fail that.
-    private static Expr withNulls(Expr call, Site site) {
-        // The value of `percentile_cont(…) WITHIN GROUP` is no argument.
-        if (!call.function().matches(SKIPS_NULLS)
-                || (call.isOrdered() && call.function().contains("quantile"))) {
-            throw TerraneException.rejected(
-                    ErrorCode.UNSUPPORTED,
-                    "in a PIVOT with several aggregates, %s cannot have a FILTER; give it a PIVOT"
-                        + " of its own, or use GROUP BY",
-                    call.function());
+    /// @param call is changed
+    private Expr withNulls(Expr call) {
+        var arguments = call.arguments();
+        switch (call.function() + ":" + arguments.size()) {
+            case "count_star:0", "count:0" -> {
+                return Expr.call("count", where(Expr.ofInteger(1)));
+            }
+            case "list:1", "array_agg:1" -> {
+                replaceValue(call, where(Expr.call("list_value", arguments.getFirst())));
+                return fill("nullif(flatten(v), [])", call);
+            }
+            case "first:1", "arbitrary:1", "last:1" -> {
+                replaceValue(call, where(arguments.getFirst()));
+                preferPassing(call);
+            }
+            case "arg_min_null:2", "arg_max_null:2" ->
+                    arguments.getLast().become(where(arguments.getLast()));
+            case "mode:0", "quantile_cont:1", "quantile_disc:1" -> // WITHIN GROUP
+                    sortKeys(call).forEach(key -> key.become(where(key)));
+            default ->
+                    arguments.stream()
+                            .findFirst()
+                            .ifPresent(value -> replaceValue(call, where(value)));
         }
-        boolean countsRows = call.arguments().isEmpty();
-        var arguments = new ArrayList<>(countsRows ? List.of(Expr.ofInteger(1)) : call.arguments());
-        arguments.set(
-                0, where(filter(call), arguments.getFirst(), site.binder().parse("NULL"), site));
-        var changed = call.withCall(countsRows ? "count" : call.function(), arguments);
-        changed.node().remove("filter");
-        return changed;
+        return call;
     }
 
-    private static Expr where(JsonNode condition, Expr value, Expr otherwise, Site site) {
-        var choice =
-                Expr.of(site.binder().parse("CASE WHEN c THEN v ELSE o END").node().deepCopy());
-        var parts = List.of(Expr.of(condition), value, otherwise);
-        for (var name : choice.operands()) {
-            name.become(parts.get("cvo".indexOf(name.path().getFirst())));
+    /// With DISTINCT, a sort key must be an argument.
+    private static void replaceValue(Expr call, Expr value) {
+        var old = call.argument(0);
+        sortKeys(call).stream()
+                .filter(key -> call.isDistinct() && key.equals(old))
+                .forEach(key -> key.become(value));
+        old.become(value);
+    }
+
+    private static List<Expr> sortKeys(Expr call) {
+        return call.node()
+                .path("order_bys")
+                .path("orders")
+                .valueStream()
+                .map(order -> Expr.of(order.path("expression")))
+                .toList();
+    }
+
+    /// Sorts the rows that meet the condition to where `first` or `last` looks.
+    private void preferPassing(Expr call) {
+        String direction = call.function().equals("last") ? "ASC" : "DESC";
+        var sorted = fill("first(0 ORDER BY coalesce(c, false) %s)".formatted(direction), call);
+        var order = (ObjectNode) sorted.node().path("order_bys").path("orders").path(0);
+        call.node().withObject("order_bys").withArray("orders").insert(0, order);
+    }
+
+    private Expr where(Expr value) {
+        return fill("CASE WHEN c THEN v END", value);
+    }
+
+    /// @param sql has `c` for the condition, and `v` for the value
+    private Expr fill(String sql, Expr value) {
+        var whole = site.binder().parse(sql).node().deepCopy();
+        for (var name : whole.findParents("column_names").stream().map(Expr::of).toList()) {
+            var part = name.path().getFirst().equals("c") ? condition : value;
+            name.become(Expr.of(part.node().deepCopy()));
         }
-        return choice;
+        return Expr.of(whole);
     }
 }
