@@ -261,13 +261,14 @@ class TimeJoinPropertyTest {
         }
     }
 
-    /// Otherwise a row that is written in between would be a second last one.
+    /// Otherwise a row that is written in between would be a second last one. The condition on `v`
+    /// keeps the query from using ranks.
     @Test
     void rowsWithoutALaterOneAreOfOneSnapshot(CaseCluster cluster) throws Exception {
         try (var session = open(cluster, "time_last", 3, 3)) {
             String query =
                     "SELECT sum(v) FROM t a WHERE NOT EXISTS (FROM t WHERE host = a.host AND ts >"
-                            + " a.ts)";
+                            + " a.ts AND v > 0)";
             assertThat(String.join("\n", session.runOnce("EXPLAIN " + query).rows()))
                     .contains("max(ts)")
                     .doesNotContain("$1");
@@ -275,7 +276,8 @@ class TimeJoinPropertyTest {
         }
     }
 
-    /// The pairs of each row and its later ones would be too many for DuckDB.
+    /// The pairs of each row and its later ones would be too many for DuckDB, and with the
+    /// condition on `v` no rank finds these rows.
     @Test
     void aLargeTableHasRowsWithoutALaterOne(CaseCluster cluster) throws Exception {
         try (var session = cluster.open("time_last_large")) {
@@ -286,8 +288,8 @@ class TimeJoinPropertyTest {
                     INSERT INTO t VALUES (NULL, 1, -1), (NULL, 2, -2)
                     """);
             String query =
-                    "SELECT v FROM t a WHERE NOT EXISTS (FROM t WHERE host = a.host AND ts > a.ts)"
-                            + " ORDER BY v";
+                    "SELECT v FROM t a WHERE NOT EXISTS (FROM t WHERE host = a.host AND ts > a.ts"
+                            + " AND v > 0) ORDER BY v";
 
             assertThat(session.runOnce("EXPLAIN ANALYZE " + query).rows().getFirst())
                     .contains("| DATANODE |");
