@@ -101,9 +101,10 @@ public record CutSelect(
         return pieces.stream().anyMatch(piece -> piece.request().readsLabels());
     }
 
-    /// See [PieceRequest#labels].
-    public boolean sendsLabels() {
-        return pieces.stream().anyMatch(piece -> !piece.request().labels().isEmpty());
+    /// Whether all pieces are of physical tables, and one sends [PieceRequest#labels].
+    public boolean hasOnlyLabeledRows() {
+        return pieces.stream().allMatch(piece -> piece.table().isPhysical())
+                && pieces.stream().anyMatch(piece -> !piece.request().labels().isEmpty());
     }
 
     /// See [terrane.core.FormatLevel#TEXTS].

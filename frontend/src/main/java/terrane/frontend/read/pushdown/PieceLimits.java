@@ -60,7 +60,7 @@ public record PieceLimits(long rowsMax, Set<Limit> limits, boolean takesPeriods)
     /// @param hasOneMention whether the statement names one table once
     public static PieceLimits of(CutSelect select, boolean hasOneReader, boolean hasOneMention) {
         // A datanode's DuckDB would take the labels of each row apart.
-        if ((!hasOneReader && !hasOneMention) || select.sendsLabels()) {
+        if ((!hasOneReader && !hasOneMention) || select.hasOnlyLabeledRows()) {
             return NONE;
         }
         // Several datanodes cannot compute every aggregate. A second piece of one mention lists the
