@@ -104,6 +104,9 @@ PIVOT (count(*) FILTER (m > 0), sum(n) FILTER (m = 0) + 1 AS s, max(n) AS x FOR 
 columns: a_count_star() FILTER (WHERE (m > 0)) | a_s | a_x | b_count_star() FILTER (WHERE (m > 0)) | b_s | b_x
 | 2 | 2 | 4 | 0 | 9 | 8 |
 
+SELECT * FROM (SELECT k, n, m FROM cells) PIVOT (first(DISTINCT n) FILTER (m > 0 AND n > 0) FOR k IN ('a'));
+| 4 |
+
 SELECT * FROM cells PIVOT (list(n ORDER BY ts) FILTER (m > 0) AS l FOR k IN ('a', 'b'));
 | [null,4] | NULL |
 

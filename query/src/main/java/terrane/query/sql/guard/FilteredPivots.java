@@ -57,6 +57,7 @@ public final class FilteredPivots {
                 return fill("nullif(flatten(v), [])", call);
             }
             case "first:1", "arbitrary:1", "last:1" -> {
+                call.node().remove("distinct"); // it has no effect, and allows no further sort key
                 replaceValue(call, where(arguments.getFirst()));
                 preferPassing(call);
             }
