@@ -22,13 +22,13 @@ import terrane.query.sql.cut.relation.ScanAbility;
 import terrane.query.sql.cut.relation.Trees;
 import terrane.query.sql.cut.sample.RandomRows;
 import terrane.query.sql.cut.subquery.FullJoinKeys;
+import terrane.query.sql.cut.subquery.GreatestPerGroup;
 import terrane.query.sql.cut.subquery.GroupConditions;
 import terrane.query.sql.cut.subquery.InnerConditions;
 import terrane.query.sql.cut.subquery.InnerOrder;
 import terrane.query.sql.cut.subquery.RepeatedNames;
 import terrane.query.sql.cut.subquery.SemiJoins;
 import terrane.query.sql.cut.subquery.SubqueryMerge;
-import terrane.query.sql.cut.subquery.UnbeatenRows;
 import terrane.query.sql.cut.subquery.UnusedColumns;
 import terrane.query.sql.cut.union.UnionColumns;
 import terrane.query.sql.cut.union.UnionFirstRows;
@@ -123,7 +123,7 @@ public final class SelectCutter {
                         ability,
                         new HashMap<>());
         Pivots.rewriteAll(root, scans, scope, MENTIONS_MAX);
-        UnbeatenRows.rewriteAll(root, scans, scope);
+        GreatestPerGroup.rewriteAll(root, scans, scope);
         UnionColumns.rewriteAll(root, scope);
         readOnce = CommonTables.readOnce(root);
         spareMentions = MENTIONS_MAX - RelationNode.tablesWithin(tree).size();

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 ///
 /// @param order the value, and perhaps the time for equal values
 /// @param entry conditions of the SELECT, which the rivals must meet too
-record RowContest(
+record SelfComparison(
         FlatRelation own,
         FlatRelation rivals,
         List<Expr> keys,
@@ -34,7 +34,7 @@ record RowContest(
     /// @param select reads the first mention
     /// @param conditions of the pairs; a name there is of the rivals if they have it
     /// @return empty unless they have this form, and both mentions have the same rows
-    static Optional<RowContest> of(
+    static Optional<SelfComparison> of(
             QueryNode select,
             FlatRelation own,
             FlatRelation rivals,
@@ -63,7 +63,7 @@ record RowContest(
         return entry(select, own, ofRivals)
                 .filter(_ -> orders.size() == 1 && !orders.getFirst().isEmpty())
                 .filter(_ -> own.isClosed() && rivals.isClosed())
-                .map(entry -> new RowContest(own, rivals, keys, orders.getFirst(), entry));
+                .map(entry -> new SelfComparison(own, rivals, keys, orders.getFirst(), entry));
     }
 
     private static Optional<Expr> key(Expr condition, FlatRelation own, FlatRelation rivals) {

@@ -9,14 +9,14 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /// The scans find the rows that have no later or greater one, and the answers are DuckDB's.
 @ExtendWith(CaseCluster.Shared.class)
-class UnbeatenRowsPropertyTest {
+class GreatestPerGroupPropertyTest {
     private static CaseSession session;
 
     private final Dice dice = new Dice();
 
     @BeforeAll
     static void fill(CaseCluster cluster) throws Exception {
-        session = DeviceTables.open(cluster, "unbeaten_rows");
+        session = DeviceTables.open(cluster, "greatest_per_group");
         session.execute(
                 """
                 CREATE TABLE other (ts TIMESTAMP TIME INDEX, v DOUBLE, dev STRING PRIMARY KEY)

@@ -25,12 +25,12 @@ import java.util.stream.Stream;
 /// Finds the SELECTs that keep a row only if no other row of its table with equal keys is later or
 /// greater, or only a few are: by `NOT EXISTS`, a count, `ANTI JOIN` or `LEFT JOIN … IS NULL`. They
 /// then read the rows with the first ranks, which a scan finds in one snapshot.
-public final class UnbeatenRows {
+public final class GreatestPerGroup {
     private final QueryNode select;
     private final Map<String, TableScan> scans;
     private final CutScope scope;
 
-    private UnbeatenRows(QueryNode select, Map<String, TableScan> scans, CutScope scope) {
+    private GreatestPerGroup(QueryNode select, Map<String, TableScan> scans, CutScope scope) {
         this.select = select;
         this.scans = scans;
         this.scope = scope;
@@ -43,7 +43,7 @@ public final class UnbeatenRows {
             ScopedQueries.visit(
                     statement.node(),
                     scope,
-                    (query, _, inner) -> new UnbeatenRows(query, scans, inner).rewrite());
+                    (query, _, inner) -> new GreatestPerGroup(query, scans, inner).rewrite());
         }
     }
 
@@ -62,7 +62,7 @@ public final class UnbeatenRows {
             }
         }
         for (var join : joins("ANTI")) {
-            if (contest(join).filter(each -> keepWinners(join.left(), each, 1)).isPresent()) {
+            if (comparison(join).filter(each -> keepWinners(join.left(), each, 1)).isPresent()) {
                 SqlNodes.replace(join.node(), join.left().node());
             }
         }
@@ -107,8 +107,8 @@ public final class UnbeatenRows {
         }
         var rivals = FlatRelation.of(query.from(), scans, scope.binder());
         for (var leaf : JoinTree.kept(select.from())) {
-            var contest = rivals.flatMap(each -> contest(leaf, each, conditions));
-            if (contest.isPresent() && keepWinners(leaf, contest.get(), ranks)) {
+            var comparison = rivals.flatMap(each -> comparison(leaf, each, conditions));
+            if (comparison.isPresent() && keepWinners(leaf, comparison.get(), ranks)) {
                 condition.become(scope.binder().parse("true"));
                 return;
             }
@@ -117,8 +117,8 @@ public final class UnbeatenRows {
 
     /// @param tested is null in the rows that the SELECT keeps
     private void replaceLeftJoin(RelationNode join, Expr tested) {
-        var contest = contest(join).filter(each -> each.isPresentInRivals(tested));
-        if (contest.isPresent() && keepWinners(join.left(), contest.get(), 1)) {
+        var comparison = comparison(join).filter(each -> each.isPresentInRivals(tested));
+        if (comparison.isPresent() && keepWinners(join.left(), comparison.get(), 1)) {
             join.joinOn(Trees.copy(scope.binder().parse("false")));
         }
     }
@@ -133,18 +133,19 @@ public final class UnbeatenRows {
                 .toList();
     }
 
-    private Optional<RowContest> contest(RelationNode join) {
+    private Optional<SelfComparison> comparison(RelationNode join) {
         var conditions = join.conditions().stream().flatMap(Trees::conjuncts).toList();
         return FlatRelation.within(select, join.right(), scans, scope.binder())
-                .flatMap(rivals -> contest(join.left(), rivals, conditions));
+                .flatMap(rivals -> comparison(join.left(), rivals, conditions));
     }
 
-    private Optional<RowContest> contest(
+    private Optional<SelfComparison> comparison(
             RelationNode leaf, FlatRelation rivals, List<Expr> conditions) {
         return FlatRelation.within(select, leaf, scans, scope.binder())
                 .filter(own -> hasSameRows(own.scan(), rivals.scan()))
                 .filter(_ -> !scope.hasCollation(select))
-                .flatMap(own -> RowContest.of(select, own, rivals, conditions, scope.functions()));
+                .flatMap(own ->
+                        SelfComparison.of(select, own, rivals, conditions, scope.functions()));
     }
 
     private static boolean hasSameRows(TableScan one, TableScan other) {
@@ -160,18 +161,21 @@ public final class UnbeatenRows {
     }
 
     /// @return whether it has changed the relation
-    private boolean keepWinners(RelationNode leaf, RowContest contest, long ranks) {
-        var all = withAllRows(leaf, contest.own().scan());
+    private boolean keepWinners(RelationNode leaf, SelfComparison comparison, long ranks) {
+        var all = withAllRows(leaf, comparison.own().scan());
         // A comparison of rows or lists with nulls in them is not the order of a window.
-        var compared = QueryNode.select(contest.compared().toList(), all);
+        var compared = QueryNode.select(comparison.compared().toList(), all);
         if (!scope.columnsAlone(compared).stream()
                 .allMatch(each -> CutScope.isPlain(each.type()))) {
             return false;
         }
         var present =
-                contest.nullable().map(each -> Expr.of(SqlNodes.isNotNull(each.node()))).toList();
-        var first = rows(all, contest, present);
-        first.node().set("qualify", hasRankUpTo(ranks, contest).node());
+                comparison
+                        .nullable()
+                        .map(each -> Expr.of(SqlNodes.isNotNull(each.node())))
+                        .toList();
+        var first = rows(all, comparison, present);
+        first.node().set("qualify", hasRankUpTo(ranks, comparison).node());
         var winners = first;
         if (!present.isEmpty()) {
             // Nothing is equal to a null or greater than it.
@@ -181,7 +185,8 @@ public final class UnbeatenRows {
                                     .map(each -> isNull(each.operands().getFirst()).node())
                                     .toList());
             winners =
-                    scope.unionOfAll(List.of(first, rows(all, contest, List.of(Expr.of(absent)))));
+                    scope.unionOfAll(
+                            List.of(first, rows(all, comparison, List.of(Expr.of(absent)))));
         }
         if (scope.typeAlone(winners).isEmpty()) {
             return false;
@@ -210,17 +215,17 @@ public final class UnbeatenRows {
         return copy;
     }
 
-    private static QueryNode rows(RelationNode all, RowContest contest, List<Expr> further) {
-        var conditions = Stream.concat(contest.entry().stream(), further.stream()).toList();
+    private static QueryNode rows(RelationNode all, SelfComparison comparison, List<Expr> further) {
+        var conditions = Stream.concat(comparison.entry().stream(), further.stream()).toList();
         return Trees.select(QueryNode.allOf(all).items(), all, conditions).copy();
     }
 
-    private Expr hasRankUpTo(long last, RowContest contest) {
-        var compared = contest.compared().toList();
+    private Expr hasRankUpTo(long last, SelfComparison comparison) {
+        var compared = comparison.compared().toList();
         var names = IntStream.range(0, compared.size()).mapToObj(place -> "c" + place).toList();
-        var keys = names.subList(0, contest.keys().size());
+        var keys = names.subList(0, comparison.keys().size());
         var order = new ArrayList<String>();
-        for (var each : contest.order()) {
+        for (var each : comparison.order()) {
             order.add(
                     names.get(keys.size() + order.size())
                             + (each.isWonByGreatest() ? " DESC" : " ASC"));
