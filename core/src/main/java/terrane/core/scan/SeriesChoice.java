@@ -12,13 +12,20 @@ import java.util.stream.Stream;
 /// @param conditions all hold for each series that is wanted
 /// @param distinct if present, one series is enough for each value of this label; if that is
 ///   [#ALL_NAMES], one for each name of a label
-public record SeriesChoice(List<Condition> conditions, Optional<String> distinct) {
+/// @param limit so many of the series that are then left are enough
+public record SeriesChoice(List<Condition> conditions, Optional<String> distinct, int limit) {
+    public static final int NO_LIMIT = Integer.MAX_VALUE;
+
     public static final SeriesChoice ALL = new SeriesChoice(List.of(), Optional.empty());
 
     public static final String ALL_NAMES = "";
 
     /// The label that stands for the logical table of a series.
     public static final String METRIC = "__name__";
+
+    public SeriesChoice(List<Condition> conditions, Optional<String> distinct) {
+        this(conditions, distinct, NO_LIMIT);
+    }
 
     /// A label, or a tag of an ordinary table, has one of some values. None of them is empty, so a
     /// series without the label meets the condition only if that is negated.

@@ -2,6 +2,7 @@ package terrane.engine.index;
 
 import terrane.core.bytes.ByteWriter;
 
+import java.util.Arrays;
 import java.util.BitSet;
 
 /// Writes numbers as their differences, and repeated differences as runs. An object reads such
@@ -105,7 +106,12 @@ final class DeltaRuns {
     }
 
     /// Some neighbouring places.
-    record Places(int from, int end) {}
+    record Places(int from, int end) {
+        Places and(Places other) {
+            int last = Math.min(end, other.end);
+            return new Places(Math.min(last, Math.max(from, other.from)), last);
+        }
+    }
 
     /// From the first to the last number that a set has; empty if it has none.
     Places find(BitSet set, int count) {
@@ -124,6 +130,40 @@ final class DeltaRuns {
                     end = at + step;
                 }
             }
+        }
+        return new Places(Math.min(from, end), end);
+    }
+
+    /// As [#find], for a set of few numbers. It passes a run that has none of them in one step.
+    ///
+    /// @param few ascending
+    Places find(int[] few, int count) {
+        int from = count;
+        int end = 0;
+        int value = 0;
+        int next = 0; // where the search among them has ended
+        for (int at = 0; at < count; ) {
+            long token = varlong();
+            int delta = delta(token);
+            int length = (token & 1) == 0 ? 1 : RUN_MIN + varint();
+            int least = value + Math.min(delta, delta * length);
+            int greatest = value + Math.max(delta, delta * length);
+            if ((next > 0 && few[next - 1] >= least) || (next < few.length && few[next] < least)) {
+                int found = Arrays.binarySearch(few, least);
+                next = found >= 0 ? found : -found - 1;
+            }
+            for (; next < few.length && few[next] <= greatest; next++) {
+                if (delta == 0) {
+                    from = Math.min(from, at);
+                    end = at + length;
+                } else if ((few[next] - value) % delta == 0) {
+                    int place = at + (few[next] - value) / delta - 1;
+                    from = Math.min(from, place);
+                    end = Math.max(end, place + 1);
+                }
+            }
+            value += delta * length;
+            at += length;
         }
         return new Places(Math.min(from, end), end);
     }

@@ -17,6 +17,9 @@ import java.util.stream.IntStream;
 /// One search in the index of a file. The postings of tags say which pages of series to read, those
 /// of labels which series of these pages to take. Only their values are read.
 final class FileSearch {
+    /// Of a greater part of the texts of labels, nearly each page has several.
+    private static final int FEW_TEXTS_SHARE = 64;
+
     private final FileIndex index;
     private final SeriesFilter filter;
     private final IndexBlocks.Source blocks;
@@ -26,6 +29,10 @@ final class FileSearch {
     private final int labelsTag;
     private final int tableTag;
     private final @Nullable IntPredicate sieve;
+
+    /// The codes of the wanted texts of labels, as pages of series have them; null unless they are
+    /// few.
+    private int @Nullable [] fewTexts;
 
     /// The series that were found: the codes of each tag, their first rows, and their ends.
     private final int[][] found;
@@ -129,6 +136,7 @@ final class FileSearch {
             }
         }
         var labels = index.labels == null || atMost == 0 ? null : search(index.labels, atMost);
+        fewTexts = labels == null ? null : few(labels.codes());
         if (blocks.isRemote()) {
             var needed =
                     pages.stream().filter(each -> labels == null || mayHave(each, labels.codes()));
@@ -143,6 +151,18 @@ final class FileSearch {
             keep(series -> found[labelsTag][series] >= least && found[labelsTag][series] < end);
         }
         return labels;
+    }
+
+    private int @Nullable [] few(@Nullable BitSet texts) {
+        int textCount = index.values[labelsTag].keyCount();
+        if (texts == null || texts.cardinality() > textCount / FEW_TEXTS_SHARE) {
+            return null;
+        }
+        int[] codes = new int[texts.cardinality()];
+        for (int i = 0; i < codes.length; i++) {
+            codes[i] = texts.nextSetBit(i == 0 ? 0 : codes[i - 1]) + 1;
+        }
+        return codes;
     }
 
     /// Of the first text of labels that is not less than one, as pages of series have it.
@@ -234,6 +254,11 @@ final class FileSearch {
         if (texts == null) {
             return true;
         }
+        if (fewTexts != null) { // the next bit may be far
+            int found = Arrays.binarySearch(fewTexts, index.leastLabels[number]);
+            int next = found >= 0 ? found : -found - 1;
+            return next < fewTexts.length && fewTexts[next] <= index.greatestLabels[number];
+        }
         int first = texts.nextSetBit(Math.max(0, index.leastLabels[number] - 1));
         return first >= 0 && first < index.greatestLabels[number];
     }
@@ -266,6 +291,9 @@ final class FileSearch {
         int firstRow = in.varint();
         columnPositions[values.length] = in.position();
         narrowPage();
+        if (pageSeries == 0) {
+            return;
+        }
         if (labels != null) {
             addAdmitted(labels, firstRow);
             return;
@@ -277,25 +305,31 @@ final class FileSearch {
         }
     }
 
-    /// The series are sorted by their first tag, so a condition on it mostly leaves neighbours.
+    /// The series are sorted by their tags, so a condition on the first mostly leaves neighbours,
+    /// as do few texts of labels.
     private void narrowPage() {
-        firstSeries = 0;
+        var places =
+                fewTexts == null
+                        ? new DeltaRuns.Places(0, pageSeries)
+                        : new DeltaRuns(page, columnPositions[labelsTag])
+                                .find(fewTexts, pageSeries);
         for (var codes : conditions) {
-            if (codes.tag() == 0 && !codes.isNegated()) {
-                var places =
-                        new DeltaRuns(page, columnPositions[0]).find(codes.named(), pageSeries);
-                // The series before them fails the condition, but says where their rows begin.
-                firstSeries = Math.max(0, places.from() - 1);
-                pageSeries = places.end() - firstSeries;
-                return;
+            if (codes.tag() == 0 && !codes.isNegated() && places.from() < places.end()) {
+                places =
+                        places.and(
+                                new DeltaRuns(page, columnPositions[0])
+                                        .find(codes.named(), pageSeries));
             }
         }
+        // The series before them is not wanted, but says where their rows begin.
+        firstSeries = Math.max(0, places.from() - 1);
+        pageSeries = places.from() < places.end() ? places.end() - firstSeries : 0;
     }
 
     private void addAdmitted(LabelSearch labels, int firstRow) {
         int[] tables = column(tableTag);
         int[] texts = column(labelsTag);
-        for (int series = 0; series < pageSeries; series++) {
+        for (int series = 0; series < pageSeries && !labels.isComplete(); series++) {
             if (labels.admits(tables[series], texts[series] - 1)
                     && meetsConditions(series)
                     && (sieve == null || sieve.test(series))) {

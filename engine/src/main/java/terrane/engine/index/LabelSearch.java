@@ -35,30 +35,42 @@ final class LabelSearch {
     /// Of a listing of one label's values, in place of [#seen].
     private final @Nullable MissingValues missing;
 
-    private final boolean isListing;
+    private final boolean isDistinct;
     private final boolean listsMetrics;
 
-    private record Step(KeyCondition condition, long cost) {}
+    /// How many more series are wanted at most.
+    private int room;
+
+    /// @param cost without the postings of values that must be tested, which may be few or all
+    private record Step(KeyCondition condition, long cost) {
+        long worstCost(int textCount) {
+            return cost + (condition.isListed() ? 0 : textCount);
+        }
+    }
 
     /// @param terms the keys of labels, whose postings are the codes of the texts that have them
     /// @param seriesCount how many series the conditions on tags leave at most
     LabelSearch(Terms terms, int textCount, SeriesFilter filter, int seriesCount) {
         this.terms = terms;
         this.textCount = textCount;
-        this.isListing = filter.distinct().isPresent();
+        this.isDistinct = filter.distinct().isPresent();
+        this.room = filter.limit();
         this.listsMetrics = filter.distinct().filter(SeriesChoice.METRIC::equals).isPresent();
         var steps = new ArrayList<Step>();
         filter.labels().forEach(condition -> steps.add(new Step(condition, cost(condition))));
         steps.sort(
                 Comparator.<Step, Boolean>comparing(step -> step.condition().isNegated())
-                        .thenComparingLong(Step::cost));
+                        .thenComparingLong(step -> step.worstCost(textCount)));
         long left = seriesCount;
         for (var step : steps) {
             // A series that stands for others must meet all conditions.
-            if (left == 0 || (!isListing && step.cost() > TEXT_COST * left)) {
+            long budget = isDistinct || room < seriesCount ? Long.MAX_VALUE : TEXT_COST * left;
+            var met = left == 0 || step.cost() > budget ? null : find(step.condition(), budget);
+            if (met == null) {
                 deferred.add(step.condition());
             } else {
-                left = Math.min(left, apply(step.condition()).cardinality());
+                codes = met;
+                left = Math.min(left, met.cardinality());
             }
         }
         this.missing =
@@ -70,23 +82,36 @@ final class LabelSearch {
 
     private long cost(KeyCondition condition) {
         if (!condition.isListed()) {
-            return KEY_COST * condition.cost(terms) + textCount;
+            return KEY_COST * condition.cost(terms);
         }
         long[] count = {0};
         condition.visit(terms, term -> count[0] += term.count());
         return count[0];
     }
 
-    private BitSet apply(KeyCondition condition) {
-        var named = new BitSet(textCount);
-        condition.visit(terms, term -> term.addTo(named));
+    /// Those of the [#codes] that meet a further condition.
+    ///
+    /// @return null if it has more postings than the budget
+    private @Nullable BitSet find(KeyCondition condition, long budget) {
+        var named = new BitSet();
+        long[] postings = {0};
+        condition.visit(
+                terms,
+                term -> {
+                    postings[0] += term.count();
+                    if (postings[0] <= budget) {
+                        term.addTo(named);
+                    }
+                });
+        if (postings[0] > budget) {
+            return null;
+        }
         if (condition.isNegated()) {
             named.flip(0, textCount);
         }
         if (codes != null) {
             named.and(codes);
         }
-        codes = named;
         return named;
     }
 
@@ -104,21 +129,27 @@ final class LabelSearch {
             return missing.hasValueOf(code);
         }
         return (codes == null || codes.get(code))
-                && !(isListing && seen.get(listsMetrics ? table : code));
+                && !(isDistinct && seen.get(listsMetrics ? table : code));
     }
 
     /// Notes a series that [#admits] has let in, and that meets the conditions on tags.
     void take(int table, int code) {
+        room--;
         if (missing != null) {
             missing.removeValueOf(code);
-        } else if (isListing) {
+        } else if (isDistinct) {
             seen.set(listsMetrics ? table : code);
         }
     }
 
-    /// Whether [#admits] will let no more series in.
+    /// Whether no more series are needed.
     boolean isComplete() {
-        return missing != null && missing.isEmpty();
+        return room <= 0 || (missing != null && missing.isEmpty());
+    }
+
+    /// Whether one series of each text is enough, so that [#admits] does not ask for the table.
+    boolean needsOneOfEachText() {
+        return isDistinct && !listsMetrics;
     }
 
     /// Whether [#passes] must be asked for the series that [#admits] has let in.
@@ -139,7 +170,8 @@ final class LabelSearch {
     ///
     /// @return null if all are needed
     @Nullable BitSet examples() {
-        if (!isListing || listsMetrics || seen.isEmpty()) {
+        // To look for them takes about a posting for each text of the source.
+        if (!needsOneOfEachText() || (long) TEXT_COST * seen.cardinality() <= textCount) {
             return null;
         }
         var examples = new BitSet();

@@ -75,13 +75,19 @@ final class PostingLists {
     }
 
     void addTo(int list, BitSet set) {
-        for (int value : toArray(list)) {
-            set.set(value);
+        int[] all = toArray(list);
+        for (int i = all.length - 1; i >= 0; i--) { // the set grows only once
+            set.set(all[i]);
         }
     }
 
     /// @return a number of the list that is in the set; -1 if there is none
     int anyIn(int list, BitSet set) {
-        return Arrays.stream(toArray(list)).filter(set::get).findFirst().orElse(-1);
+        for (int value : toArray(list)) {
+            if (set.get(value)) {
+                return value;
+            }
+        }
+        return -1;
     }
 }

@@ -108,9 +108,9 @@ public final class SeriesBounds {
         conditions.add(
                 new SeriesChoice.Condition(
                         label, new SeriesChoice.Listed(List.copyOf(listed)), isNegated));
-        return Optional.of(
-                new Search(
-                        search.onTags(), new SeriesChoice(conditions, search.choice().distinct())));
+        var choice =
+                new SeriesChoice(conditions, search.choice().distinct(), search.choice().limit());
+        return Optional.of(new Search(search.onTags(), choice));
     }
 
     /// If the search lists no metrics, all count as within the bounds.

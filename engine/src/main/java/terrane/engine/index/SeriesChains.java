@@ -7,6 +7,7 @@ import terrane.core.tags.SeriesTag;
 
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.function.IntPredicate;
 
 /// The series of each text of labels. Most texts have few, so each series names the one before it.
 /// Not thread-safe.
@@ -29,6 +30,16 @@ final class SeriesChains {
             previous[seriesCount] = lasts[codes[seriesCount]];
             lasts[codes[seriesCount]] = seriesCount + 1;
         }
+    }
+
+    /// @param text its place among the values
+    /// @return one of its series that passes a test; -1 if there is none
+    int any(int text, IntPredicate test) {
+        int series = text + 1 < lasts.length ? lasts[text + 1] - 1 : -1;
+        while (series >= 0 && !test.test(series)) {
+            series = previous[series] - 1;
+        }
+        return series;
     }
 
     /// @param texts their places among the values

@@ -25,6 +25,7 @@ public final class SeriesFilter {
     private final List<KeyCondition> labels = new ArrayList<>();
     private final List<Predicate> others = new ArrayList<>();
     private final Optional<String> distinct;
+    private final int limit;
     private final boolean hasLabels;
     private final TableSchema schema;
     private final Optional<TagSieve> sieve;
@@ -50,6 +51,7 @@ public final class SeriesFilter {
         this.schema = schema;
         this.hasLabels = hasLabels(schema);
         this.distinct = hasLabels ? choice.distinct() : Optional.empty();
+        this.limit = hasLabels ? choice.limit() : SeriesChoice.NO_LIMIT;
         for (var condition : conditions) {
             var column = schema.column(condition.columnId()).orElseThrow();
             boolean isOnLabels = hasLabels && column.id() == MetricTables.LABELS_COLUMN;
@@ -146,6 +148,7 @@ public final class SeriesFilter {
         return tags.isEmpty()
                 && labels.isEmpty()
                 && distinct.isEmpty()
+                && !isListing()
                 && sieve.isEmpty()
                 && examples.isEmpty();
     }
@@ -191,10 +194,20 @@ public final class SeriesFilter {
         return others.size() == shares.size() ? distinct : Optional.empty();
     }
 
+    /// See [SeriesChoice#limit], and [#distinct] for when there is none.
+    int limit() {
+        return others.size() == shares.size() ? limit : SeriesChoice.NO_LIMIT;
+    }
+
+    /// Whether some of the series that meet the conditions stand for the others.
+    boolean isListing() {
+        return distinct().isPresent() || limit() < SeriesChoice.NO_LIMIT;
+    }
+
     /// What an index of labels must test in each series that it takes. One of another region may
     /// not stand for others.
     Optional<TagSieve> sieve() {
-        if (shares.isEmpty() || distinct().isEmpty()) {
+        if (shares.isEmpty() || !isListing()) {
             return sieve;
         }
         return Optional.of(all -> {

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 
 /// Finds series that are in memory: those of a memtable, or of a file without an index. Each search
 /// first adds the series that have come since the last one, and only for the tags that it needs. So
@@ -80,9 +81,7 @@ public final class SeriesPostings {
             var texts = tag(all, MetricTables.LABELS_COLUMN);
             var tables = tag(all, MetricTables.DATA_ID_COLUMN);
             boolean needsLabels =
-                    !filter.labels().isEmpty()
-                            || filter.distinct().isPresent()
-                            || filter.sieve().isPresent();
+                    !filter.labels().isEmpty() || filter.isListing() || filter.sieve().isPresent();
             return needsLabels && texts != null && tables != null
                     ? findByLabels(filter, conditions, tables, texts, count, ignored)
                     : examples(without(find(conditions, count), ignored), filter, all);
@@ -199,29 +198,63 @@ public final class SeriesPostings {
         labels = known;
         known.extend(texts.values());
         var search = new LabelSearch(known, known.textCount(), filter, atMost);
-        var named = search.codes();
+        var sieve = filter.sieve().map(each -> each.open(List.of(tables, texts))).orElse(null);
+        IntPredicate holds =
+                series ->
+                        !ignored.get(series)
+                                && holdFor(conditions, series)
+                                && (sieve == null || sieve.test(series));
+        int[] numbers =
+                search.needsOneOfEachText() && atMost > count / 4
+                        ? oneOfEachText(search, holds, texts, count)
+                        : admitted(
+                                candidates(search.codes(), narrowest, texts, count),
+                                search,
+                                holds,
+                                tables,
+                                texts,
+                                count);
+        var examples = search.examples();
+        return examples == null
+                ? numbers
+                : Arrays.stream(numbers)
+                        .filter(series -> examples.get(texts.codes()[series] - 1))
+                        .toArray();
+    }
+
+    /// The series of some texts of labels or those that meet a condition, whichever are fewer.
+    ///
+    /// @param named null for all texts
+    private int[] candidates(
+            @Nullable BitSet named, @Nullable Codes condition, Tag texts, int count) {
+        int atMost = condition == null ? count : (int) condition.seriesCount();
         int[] ofTexts = null;
         if (named != null && named.cardinality() < atMost) {
             chains.extend(texts, count);
             ofTexts = chains.find(named, Math.min(atMost, count / 4));
         }
-        int[] numbers = without(ofTexts == null ? candidates(narrowest, count) : ofTexts, ignored);
-        var sieve = filter.sieve().map(each -> each.open(List.of(tables, texts))).orElse(null);
-        IntPredicate holds =
-                series -> holdFor(conditions, series) && (sieve == null || sieve.test(series));
-        int found = keepAdmitted(numbers, search, holds, tables, texts, count);
-        var examples = search.examples();
-        return examples == null
-                ? Arrays.copyOf(numbers, found)
-                : Arrays.stream(numbers, 0, found)
-                        .filter(series -> examples.get(texts.codes()[series] - 1))
-                        .toArray();
+        return ofTexts == null ? candidates(condition, count) : ofTexts;
     }
 
-    /// Moves the series that are needed to the start of the numbers.
+    /// Goes through the texts of labels, which many metrics share, and not through all series.
+    private int[] oneOfEachText(LabelSearch search, IntPredicate holds, Tag texts, int count) {
+        chains.extend(texts, count);
+        IntPredicate isWanted = series -> series < count && holds.test(series);
+        var found = IntStream.builder();
+        for (int text = 0; text < texts.valueCount() && !search.isComplete(); text++) {
+            int series = search.admits(0, text) ? chains.any(text, isWanted) : -1;
+            if (series >= 0) {
+                search.take(0, text);
+                found.add(series);
+            }
+        }
+        return found.build().sorted().toArray();
+    }
+
+    /// The series that are needed.
     ///
-    /// @return how many they are
-    private static int keepAdmitted(
+    /// @param numbers are overwritten
+    private static int[] admitted(
             int[] numbers,
             LabelSearch search,
             IntPredicate holds,
@@ -241,6 +274,6 @@ public final class SeriesPostings {
                 numbers[found++] = series;
             }
         }
-        return found;
+        return Arrays.copyOf(numbers, found);
     }
 }

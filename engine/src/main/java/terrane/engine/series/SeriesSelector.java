@@ -275,16 +275,20 @@ public final class SeriesSelector {
     /// As [#series], for those who read no rows: a memtable also knows series of which it has none.
     SeriesTable.View seriesWithRows(MemtableSnapshot memtable) {
         var all = memtable.series();
-        var every = new BitSet();
-        every.set(0, all.count());
         var selection = select(all);
-        var selected = selection.isEmpty() ? every : new BitSet();
+        var selected = selection.isEmpty() ? every(all) : new BitSet();
         selection.ifPresent(some -> Arrays.stream(some.numbers()).forEach(selected::set));
         if (memtable.withoutRows(selected).isEmpty()) {
             return selection.map(Selection::series).orElse(all);
         }
         // The search begins again, because such a series may have stood for others.
-        return all.select(all.find(filter, memtable.withoutRows(every)));
+        return all.select(all.find(filter, memtable.withoutRows(every(all))));
+    }
+
+    private static BitSet every(SeriesTable.View series) {
+        var every = new BitSet();
+        every.set(0, series.count());
+        return every;
     }
 
     /// How many rows of a memtable hold about `selectedRows` of the selected series, and at least

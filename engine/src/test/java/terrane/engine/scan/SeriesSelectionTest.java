@@ -244,6 +244,7 @@ class SeriesSelectionTest {
             var expected = inShare(share, expected(metrics, List.of()));
             checkSamples(onTags, List.of(), expected);
             checkListing(onTags, List.of(), expected);
+            checkLimit(onTags, List.of(), expected);
             assertThat(samples(onTags, new SeriesChoice(List.of(), Optional.of("job")), false))
                     .as("one series of each source stands for a value")
                     .hasSizeLessThanOrEqualTo(4);
@@ -612,6 +613,7 @@ class SeriesSelectionTest {
             var expected = expected(metrics, conditions);
             checkSamples(onTags, conditions, expected);
             checkListing(onTags, conditions, expected);
+            checkLimit(onTags, conditions, expected);
             var hosts = List.of(value("host"), value("host"), "h1");
             var onHost = new SeriesChoice.Condition("host", new SeriesChoice.Listed(hosts), false);
             var terms = LabelTerms.predicate("host", hosts).orElseThrow();
@@ -682,6 +684,20 @@ class SeriesSelectionTest {
         assertThat(found.stream().map(model::get).flatMap(shown).collect(Collectors.toSet()))
                 .as("%s of %s", label, conditions)
                 .isEqualTo(expected.stream().flatMap(shown).collect(Collectors.toSet()));
+    }
+
+    /// Each source gives as many as the limit asks for, and no more.
+    private void checkLimit(
+            List<Predicate> onTags, List<SeriesChoice.Condition> conditions, List<Series> expected)
+            throws InterruptedException {
+        int limit = any(List.of(1, 7, 400));
+        var choice = new SeriesChoice(conditions, Optional.empty(), limit);
+        var found = samples(onTags, choice, false).keySet();
+        var allowed = expected.stream().map(Series::tags).collect(Collectors.toSet());
+        assertThat(allowed.containsAll(found)).isTrue();
+        assertThat(found.size())
+                .as("%d of %s", limit, conditions)
+                .isBetween(Math.min(limit, expected.size()), limit * (files.size() + 1));
     }
 
     /// Asks in each way in which SQL is answered.

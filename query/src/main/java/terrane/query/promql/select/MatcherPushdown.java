@@ -29,12 +29,15 @@ public final class MatcherPushdown {
                 conditions.add(condition(matcher));
             }
         }
-        var distinct = Optional.<String>empty();
-        if (fragment.task() instanceof Fragment.Listing listing
-                && (!listing.only().isEmpty() || !listing.hasValues())) {
-            distinct = Optional.of(listing.only());
+        if (!(fragment.task() instanceof Fragment.Listing listing)) {
+            return new SeriesChoice(conditions, Optional.empty());
         }
-        return new SeriesChoice(conditions, distinct);
+        var distinct =
+                Optional.of(listing.only()).filter(only -> !only.isEmpty() || !listing.hasValues());
+        return new SeriesChoice(
+                conditions,
+                distinct,
+                listing.hasValues() ? listing.limit() : SeriesChoice.NO_LIMIT);
     }
 
     /// If the matcher's text or expression accepts the empty value, the condition names the values
