@@ -19,12 +19,8 @@ final class PromLexer {
         END
     }
 
-    private static final Pattern BLANKS = Pattern.compile("(?:\\s++|#[^\\n]*+)*+");
     private static final Pattern NUMBER =
             Pattern.compile("0[xX]\\w*|(\\d[\\d_]*\\.?|\\.\\d)[\\d_]*([eE][+-]\\d)?\\w*");
-    private static final Pattern WORD = Pattern.compile("[a-zA-Z_:][\\w:]*");
-    private static final Pattern SYMBOL =
-            Pattern.compile("[=!][=~]|[<>][=/]?|[-+*/%^(){}\\[\\],=@:]");
     private static final Pattern ESCAPE =
             Pattern.compile(
                     "\\\\([abfnrtv\\\\'\"]|[0-3][0-7]{2}|x\\p{XDigit}{2}"
@@ -81,9 +77,7 @@ final class PromLexer {
     /// Moves to the next token, and returns the text of the one before.
     String advance() {
         var before = text;
-        if (end < query.length() && (query.charAt(end) <= ' ' || query.charAt(end) == '#')) {
-            read(BLANKS);
-        }
+        skipBlanks();
         begin = end;
         if (end == query.length()) {
             kind = Kind.END;
@@ -91,14 +85,11 @@ final class PromLexer {
         } else if ("\"'`".indexOf(query.charAt(end)) >= 0) {
             kind = Kind.STRING;
             text = string(query.charAt(end++));
-        } else if ("(){},".indexOf(query.charAt(end)) >= 0) {
-            kind = Kind.SYMBOL;
-            text = query.substring(begin, ++end);
-        } else if (query.charAt(end) <= '9' && read(NUMBER)) {
+        } else if (hasAt(end, ".0123456789") && read(NUMBER)) {
             kind = Kind.NUMBER;
-        } else if (!(isInBrackets && query.charAt(end) == ':') && read(WORD)) {
+        } else if (!(isInBrackets && query.charAt(end) == ':') && take(wordLength())) {
             kind = Kind.WORD;
-        } else if (read(SYMBOL)) {
+        } else if (take(symbolLength())) {
             kind = Kind.SYMBOL;
             isInBrackets = text.equals("[") || (isInBrackets && !text.equals("]"));
         } else {
@@ -108,14 +99,51 @@ final class PromLexer {
         return before;
     }
 
+    private boolean hasAt(int place, String anyOf) {
+        return place < query.length() && anyOf.indexOf(query.charAt(place)) >= 0;
+    }
+
+    /// And comments.
+    private void skipBlanks() {
+        while (hasAt(end, " \t\n\013\f\r#")) {
+            int last = query.charAt(end) == '#' ? query.indexOf('\n', end) : end;
+            end = last < 0 ? query.length() : last + 1;
+        }
+    }
+
     private boolean read(Pattern pattern) {
         var found = pattern.matcher(query).region(end, query.length());
-        if (!found.lookingAt()) {
-            return false;
+        return found.lookingAt() && take(found.end() - end);
+    }
+
+    /// A digit has begun a number instead.
+    private int wordLength() {
+        int at = end;
+        while (at < query.length() && isOfWord(query.charAt(at))) {
+            at++;
         }
-        text = found.group();
-        end = found.end();
-        return true;
+        return at - end;
+    }
+
+    private static boolean isOfWord(char c) {
+        return c == '_' || c == ':' || (c < 0x80 && Character.isLetterOrDigit(c));
+    }
+
+    private int symbolLength() {
+        if ((hasAt(end, "=!") && hasAt(end + 1, "=~"))
+                || (hasAt(end, "<>") && hasAt(end + 1, "=/"))) {
+            return 2;
+        }
+        return hasAt(end, "<>-+*/%^(){}[],=@:") ? 1 : 0;
+    }
+
+    /// Makes the next characters the token, unless they are none.
+    private boolean take(int length) {
+        if (length > 0) {
+            text = query.substring(end, end + length);
+            end += length;
+        }
+        return length > 0;
     }
 
     /// Escapes may be single bytes of a character.
