@@ -2,7 +2,9 @@ package terrane.query.sql.rewrite;
 
 import terrane.query.sql.analyze.Site;
 import terrane.query.sql.analyze.SqlType;
+import terrane.query.sql.cut.relation.Trees;
 import terrane.query.sql.guard.FloatNegation;
+import terrane.query.sql.guard.HexOfFloats;
 import terrane.query.sql.tree.Expr;
 
 import java.util.List;
@@ -31,6 +33,7 @@ final class FunctionTable {
                     new Row("~~*:2", new LikeEscape("ilike_escape")),
                     new Row("!~~*:2", new LikeEscape("not_ilike_escape")),
                     new Row("@@:2", renamed("matches_term")),
+                    new Row("width_bucket:4", FunctionTable::widthBucket),
                     new Row("arrow_cast:2", Casts::arrowCast));
 
     private static final List<Row> TIMES =
@@ -103,6 +106,7 @@ final class FunctionTable {
                     new Row("encode:2", TextRules::encode),
                     new Row("decode:2", TextRules::decode),
                     new Row("if:2", new Template("CASE WHEN $1 THEN $2 END")),
+                    new Row("hex:1 to_hex:1 bin:1 to_binary:1", HexOfFloats::apply),
                     new Row("rand:0", renamed("random")),
                     new Row("octet_length:1", TextRules::octetLength),
                     new Row("format:*", TextRules::format),
@@ -380,6 +384,22 @@ final class FunctionTable {
         var _ = withoutNanos(call, site);
         var exact = call.withCall("quantile_cont", call.arguments().stream().limit(2).toList());
         return IntervalAggregates.percentile(exact, site).or(() -> Optional.of(exact));
+    }
+
+    /// No macro, because scans compute this arithmetic. A value that is volatile is drawn once.
+    private static Optional<Expr> widthBucket(Expr call, Site site) {
+        String place =
+                "$4::INTEGER * (%s - $2::DOUBLE) / __bucket_span($2::DOUBLE, $3::DOUBLE,"
+                    + " $4::INTEGER)";
+        String bucket =
+                "CASE WHEN %1$s < 0 THEN 0 WHEN %1$s >= $4::INTEGER THEN $4::INTEGER + 1 ELSE"
+                    + " floor(%1$s)::INTEGER + 1 END";
+        String sql =
+                Trees.isVolatile(call.node(), site.binder().functions())
+                        ? "list_transform([%s], lambda __p: %s)[1]"
+                                .formatted(place.formatted("$1::DOUBLE"), bucket.formatted("__p"))
+                        : bucket.formatted(place.formatted("$1::DOUBLE"));
+        return new Template(sql).apply(call, site);
     }
 
     /// An integer counts days since 1970.
