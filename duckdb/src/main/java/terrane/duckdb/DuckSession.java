@@ -165,6 +165,14 @@ public final class DuckSession implements AutoCloseable {
         }
     }
 
+    /// The rows of a table. Within a step.
+    public long count(String table) throws SQLException {
+        try (var statement = statement();
+                var rows = statement.executeQuery("SELECT count(*) FROM " + table)) {
+            return rows.next() ? rows.getLong(1) : 0;
+        }
+    }
+
     /// See [DuckDatabase#allocator].
     public BufferAllocator allocator() {
         return allocator;

@@ -181,15 +181,29 @@ CREATE MACRO __weighted_at(ps, i, share) AS clamp(ps[i][1] + (share - 0.5)
   * (ps[least(i + 1, len(ps))][1] - ps[greatest(i - 1, 1)][1])
   / CASE WHEN i = 1 OR i = len(ps) THEN 1 ELSE 2 END,
   ps[greatest(i - 1, 1)][1], ps[least(i + 1, len(ps))][1]);
-CREATE MACRO __weighted_rank(ps, wanted) AS list_transform([list_reduce(ps,
-  lambda s, p: CASE WHEN s[3] = 1 OR wanted < s[2] + p[2] THEN [s[1], s[2], 1]
-  ELSE [s[1] + 1, s[2] + p[2], 0] END, [1, 0, 0]::DOUBLE[])], lambda hit:
-  __weighted_at(ps, hit[1]::BIGINT, (wanted - hit[2]) / ps[hit[1]::BIGINT][2]))[1];
+CREATE MACRO __weighted_search(weights, wanted, before) AS list_reduce(
+  list_transform(weights[:-2], lambda w: [w]),
+  lambda s, p: CASE WHEN s[3] = 1 OR wanted < s[2] + p[1] THEN [s[1], s[2], 1]
+  ELSE [s[1] + 1, s[2] + p[1], 0] END, [1, before, 0]::DOUBLE[]);
+-- Steps are slow, and a lambda copies the lists that it uses for each element. So the search keeps
+-- a sixteenth of the weights a few times.
+CREATE MACRO __weighted_part(part, wanted) AS list_transform([part], lambda t:
+  list_transform([greatest(32, 1 + len(t.weights) // 16)], lambda size:
+  list_transform([__weighted_search(list_transform(range(0, len(t.weights), size),
+  lambda i: list_sum(t.weights[i + 1:i + size])), wanted, t.before)], lambda hit:
+  {weights: t.weights[(hit[1]::BIGINT - 1) * size + 1:hit[1]::BIGINT * size],
+  skipped: t.skipped + (hit[1]::BIGINT - 1) * size, before: hit[2]})[1])[1])[1];
+CREATE MACRO __weighted_rank(ps, ws, wanted) AS list_transform([__weighted_part(__weighted_part(
+  __weighted_part({weights: ws, skipped: 0::BIGINT, before: 0::DOUBLE}, wanted), wanted), wanted)],
+  lambda last: list_transform([__weighted_search(last.weights, wanted, last.before)], lambda hit:
+  __weighted_at(ps, last.skipped + hit[1]::BIGINT,
+  (wanted - hit[2]) / last.weights[hit[1]::BIGINT]))[1])[1];
 CREATE MACRO __weighted_quantile(points, q) AS list_transform(
   [list_sort(list_filter(points, lambda p: p[1] IS NOT NULL AND p[2] > 0))], lambda sorted:
   CASE WHEN q < 0 OR q > 1 THEN error('a percentile is a number from 0 to 1')
   WHEN q = 0 THEN sorted[1][1] WHEN q = 1 THEN sorted[-1][1] WHEN len(sorted) > 0
-  THEN __weighted_rank(sorted, q * list_sum(list_transform(sorted, lambda w: w[2]))) END)[1];
+  THEN list_transform([q * list_sum(list_transform(sorted, lambda w: w[2]))], lambda rank:
+  __weighted_rank(sorted, list_transform(sorted, lambda w: w[2]), rank))[1] END)[1];
 
 -- Types
 CREATE MACRO arrow_typeof(x) AS CASE typeof(x)

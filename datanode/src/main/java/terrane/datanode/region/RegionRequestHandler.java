@@ -38,7 +38,7 @@ import terrane.engine.region.SourceFile;
 import terrane.engine.scan.ScanStep;
 import terrane.engine.storage.FileCache;
 import terrane.engine.wal.Wal;
-import terrane.query.execute.GroupPasses;
+import terrane.query.execute.pass.GroupPasses;
 import terrane.query.promql.Fragment;
 import terrane.query.promql.FragmentCodec;
 import terrane.query.promql.FragmentRun;

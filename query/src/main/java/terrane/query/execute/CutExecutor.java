@@ -4,6 +4,7 @@ import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.duckdb.DuckDatabase;
 import terrane.duckdb.DuckSession;
+import terrane.query.execute.pass.GroupPasses;
 import terrane.query.plan.CutSelect;
 import terrane.query.result.RowSink;
 import terrane.query.sql.rest.SmallRests;

@@ -9,6 +9,7 @@ import terrane.duckdb.DuckSession;
 import terrane.duckdb.LentRows;
 import terrane.query.execute.merge.MappedRows;
 import terrane.query.execute.merge.MergedRows;
+import terrane.query.execute.pass.GroupPasses;
 import terrane.query.sql.pass.HeldValues;
 import terrane.query.sql.tree.RelationNode;
 import terrane.query.sql.tree.SqlAst;
@@ -187,7 +188,7 @@ final class FetchedRelations {
             if (!DuckErrors.isOutOfMemory(e.getCause()) || !first.equals(ready)) {
                 throw e;
             }
-            String second = passes.prepare(session, prepare(sql), Long.MAX_VALUE);
+            String second = passes.prepareAfterFailure(session, prepare(sql));
             if (second.equals(ready)) {
                 throw e;
             }

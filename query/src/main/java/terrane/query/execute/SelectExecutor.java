@@ -10,6 +10,7 @@ import terrane.core.TerraneException;
 import terrane.core.table.Table;
 import terrane.duckdb.DuckDatabase;
 import terrane.duckdb.DuckSession;
+import terrane.query.execute.pass.GroupPasses;
 import terrane.query.plan.SelectPlan;
 import terrane.query.plan.TableLookup;
 import terrane.query.plan.TableScan;

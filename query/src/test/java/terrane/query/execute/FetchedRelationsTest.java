@@ -20,6 +20,7 @@ import terrane.core.TerraneException;
 import terrane.core.time.SystemClock;
 import terrane.duckdb.DuckDatabase;
 import terrane.duckdb.DuckSession;
+import terrane.query.execute.pass.GroupPasses;
 import terrane.query.result.CollectedRows;
 
 import java.io.ByteArrayOutputStream;

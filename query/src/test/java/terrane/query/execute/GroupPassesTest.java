@@ -11,6 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 import terrane.core.time.SystemClock;
 import terrane.duckdb.DuckDatabase;
 import terrane.duckdb.DuckSession;
+import terrane.query.execute.pass.GroupPasses;
 import terrane.query.result.CollectedRows;
 import terrane.query.sql.tree.SqlAst;
 
@@ -47,12 +48,13 @@ class GroupPassesTest {
             SELECT a.k, median(b.v) FROM $ a LEFT JOIN $ b ON a.i = b.i + 9 GROUP BY a.k
             SELECT median(v) FROM $ GROUP BY k UNION ALL SELECT mad(v) FROM $ GROUP BY host
             SELECT i FROM $ WHERE k IN (SELECT k FROM $ GROUP BY k HAVING median(v) > 20)
+            SELECT 1, median(v), count(*) FROM $ WHERE i < 0 GROUP BY ALL
             """;
 
     private static final String WHOLE =
             """
             SELECT k, avg(v) FROM $ GROUP BY k
-            SELECT 1, median(v) FROM $ WHERE i < 0 GROUP BY ALL
+            SELECT 1, list(v) FROM $ WHERE i < 0 GROUP BY ALL
             SELECT k, median(v) FROM $ GROUP BY ROLLUP (k)
             SELECT median(v) FROM $ GROUP BY if(i > 9, host, upper(host)) COLLATE nocase
             SELECT wavg(k, k) FROM $ GROUP BY k HAVING median(v) > 9
@@ -60,6 +62,23 @@ class GroupPassesTest {
             SELECT k, median(v) AS v FROM $ GROUP BY k HAVING v > 9
             SELECT (SELECT median(v) FROM $ WHERE k = n GROUP BY k) AS m FROM range(9) r(n)
             WITH a AS (FROM $) SELECT median(v) FROM a WHERE i IN (SELECT k FROM a) GROUP BY k
+            """;
+
+    /// Of many types, and with values that repeat, are null or are not finite.
+    private static final String PERCENTILES =
+            """
+            median(v), mad(v), avg(i), count(DISTINCT msg), quantile_cont(v, 0.777)
+            median(w), mad(w), quantile_cont(w, [0, 0.123, 0.5, 1]), quantile_disc(w, [0.07, 1])
+            quantile_cont(w, -0.31), quantile_disc(w, [-0.31, 0]), quantile(w, 0.29::DOUBLE)
+            percentile_cont(0.3) WITHIN GROUP (ORDER BY w DESC), median(DISTINCT v)
+            percentile_disc([0, 0.3]) WITHIN GROUP (ORDER BY w DESC), mad(i), median(i)
+            percentile_cont(0.9) WITHIN GROUP (ORDER BY i) FILTER (v > 3), median(z + 0)
+            quantile_cont(w, [0.5]) FILTER (i < 0), median(w) FILTER (i < 0), mad(w) FILTER (i < 0)
+            quantile_cont(w::FLOAT, 0.37), mad(w::FLOAT), quantile_cont(w::DECIMAL(18, 3), 0.37)
+            round(__weighted_quantile(list([w, v]), 0.37), 6), __weighted_quantile(list([w, v]), 1)
+            __weighted_quantile(list([w, v]) FILTER (i < 0), 1), __weighted_quantile(list([w, v]), 0)
+            mad(w::DECIMAL(9, 1)), quantile_cont(w::DECIMAL(30, 3), 0.61), median(host || i)
+            quantile_cont(make_timestamp(i * i), 0.41), median(to_seconds(w)), median(i % 2 = 0)
             """;
 
     @TempDir private static Path folder;
@@ -85,7 +104,7 @@ class GroupPassesTest {
                             """
                             CREATE TEMP TABLE t AS SELECT i, nullif(i * 7 %% %d, 3) AS k,
                               'h' || i %% 5 AS host, 'm' || i %% 13 AS msg,
-                              nullif(i * i %% 101, 0) / 4 AS v,
+                              nullif(i * i %% 101, 0) / 4 AS v, sin(i) * 1000 AS w,
                               ['0', '-0.0', 'nan', '-nan'][1 + i %% 4]::DOUBLE AS z
                             FROM range(%d) r(i)
                             """
@@ -143,6 +162,58 @@ class GroupPassesTest {
             assertThatThrownBy(() -> answer(session, sql)).hasMessageContaining("more memory");
             assertThat(answer(session, passes.prepare(session, sql, 450_000)))
                     .isEqualTo(answer(session, printed(session, query.formatted("max(v)"))));
+        }
+    }
+
+    /// The passes believe that the memory is small.
+    @Test
+    void sortsFindThePercentilesThatTheAggregatesDo() throws Exception {
+        for (String calls : PERCENTILES.lines().toList()) {
+            for (String groups : List.of("", "GROUP BY k", "GROUP BY if(i < 99, i, -1), z = 0")) {
+                try (var session = session(4, 20_001)) {
+                    String sql = printed(session, "SELECT %s FROM $ %s".formatted(calls, groups));
+                    var expected = answer(session, sql);
+                    assertThat(answer(session, passes.prepare(session, sql, 20_001, 30_000)))
+                            .as(sql)
+                            .isEqualTo(expected);
+                    assertThat(hasSorted(session)).as(sql).isTrue();
+                }
+            }
+        }
+    }
+
+    private static boolean hasSorted(DuckSession session) throws InterruptedException {
+        var tables = "duckdb_tables() WHERE starts_with(table_name, '__terrane_percentile')";
+        return session.run(() -> session.count(tables)) > 0;
+    }
+
+    @Test
+    void afterAFailureCommonTablesWithSeveralReadersAreStored() throws Exception {
+        try (var session = session(20, 90)) {
+            String sql =
+                    printed(
+                            session,
+                            """
+                            WITH a AS (FROM $ WHERE i > 9), b AS (SELECT v + 1 AS v FROM a)
+                            SELECT count(*) AS n FROM a, b WHERE a.v > (SELECT median(v) FROM b)
+                            """);
+            assertThat(passes.prepare(session, sql, Long.MAX_VALUE)).isEqualTo(sql);
+            String rest = passes.prepareAfterFailure(session, sql);
+            assertThat(rest).doesNotContain("SELECT median");
+            assertThat(answer(session, rest)).isEqualTo(answer(session, sql));
+        }
+    }
+
+    @Test
+    void percentilesOfOneGroupNeedNotFit() throws Exception {
+        try (var session = session(3, 3_000)) {
+            String sql =
+                    printed(
+                            session,
+                            "SELECT median(a.i * 3000 + b.i) AS m, count(*) FROM $ a, $ b");
+            assertThatThrownBy(() -> answer(session, sql)).hasMessageContaining("more memory");
+            assertThat(answer(session, passes.prepare(session, sql, Long.MAX_VALUE)))
+                    .contains("[4499999.5, 9000000]");
         }
     }
 

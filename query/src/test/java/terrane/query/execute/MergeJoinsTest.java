@@ -16,6 +16,7 @@ import terrane.core.time.SystemClock;
 import terrane.duckdb.ComputedResult;
 import terrane.duckdb.DuckDatabase;
 import terrane.duckdb.DuckSession;
+import terrane.query.execute.pass.GroupPasses;
 import terrane.query.sql.tree.SqlAst;
 
 import java.io.ByteArrayOutputStream;

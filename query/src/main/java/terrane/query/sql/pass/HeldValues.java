@@ -14,13 +14,22 @@ public record HeldValues(long rowBytes, long groupBytes) {
 
     static final String LISTS = "list|array_agg|string_agg|group_concat|listagg";
 
-    private static final String NAMES = "median|mad|quantile|quantile_cont|quantile_disc|" + LISTS;
+    private static final String PERCENTILES = "median|mad|quantile|quantile_cont|quantile_disc";
+    private static final String NAMES = PERCENTILES + "|" + LISTS;
 
     /// Their states have a fixed size, but a large one.
     private static final String LARGE = "approx_quantile|reservoir_quantile|approx_top_k";
 
     private static final Pattern CALL =
             Pattern.compile("(?i)\\b(?:(%s)|%s)\"?\\((DISTINCT )?".formatted(LARGE, NAMES));
+
+    private static final Pattern PERCENTILE =
+            Pattern.compile("(?i)\\b(?:%s)\"?\\(".formatted(PERCENTILES));
+
+    /// These make several rows of each one that they read.
+    private static final Pattern MULTIPLYING = Pattern.compile("(?i)\\b(unnest\\(|UNPIVOT )");
+
+    private static final int MULTIPLIED_ROWS = 4;
 
     private static final HeldValues OF_LARGE = new HeldValues(0, 20_000);
 
@@ -32,6 +41,10 @@ public record HeldValues(long rowBytes, long groupBytes) {
     private static final int LIST_ROWS = 2;
 
     private static final int VALUE_BYTES = 24;
+
+    /// Of a value that is a short list, as for a percentile with weights.
+    private static final int PAIR_BYTES = 240;
+
     private static final int LIST_BYTES = 512;
 
     static HeldValues of(Expr call) {
@@ -42,7 +55,11 @@ public record HeldValues(long rowBytes, long groupBytes) {
                 call.function().matches(NAMES)
                         ? 1 + call.node().path("order_bys").path("orders").size()
                         : 0;
-        return new HeldValues(lists * VALUE_BYTES, lists * LIST_BYTES);
+        boolean isOfPairs =
+                call.arguments().stream()
+                        .limit(1)
+                        .anyMatch(value -> value.function().equals("list_value"));
+        return new HeldValues(lists * (isOfPairs ? PAIR_BYTES : VALUE_BYTES), lists * LIST_BYTES);
     }
 
     /// A guess from the text of a statement, which spares most statements their parsing.
@@ -50,9 +67,12 @@ public record HeldValues(long rowBytes, long groupBytes) {
     /// @param sql as DuckDB has printed it
     /// @return 0 if it surely has no such groups
     public static long guessRowBytes(String sql) {
-        return !sql.contains("GROUP BY")
-                ? 0
-                : CALL.matcher(sql).results().mapToLong(HeldValues::guessRowBytes).sum();
+        long bytes =
+                sql.contains("GROUP BY")
+                        ? CALL.matcher(sql).results().mapToLong(HeldValues::guessRowBytes).sum()
+                        : VALUE_BYTES * PERCENTILE.matcher(sql).results().count();
+        bytes += sql.contains(PercentileCall.WEIGHTED) ? PAIR_BYTES : 0;
+        return bytes > 0 && MULTIPLYING.matcher(sql).find() ? MULTIPLIED_ROWS * bytes : bytes;
     }
 
     private static long guessRowBytes(MatchResult call) {

@@ -28,13 +28,17 @@ import java.util.stream.Stream;
 /// A SELECT with [HeldValues] as three queries, between which tables stand.
 ///
 /// @param rows gives the keys and operands of each row
-/// @param keys the names of its first columns
+/// @param keys the names of its first columns; none if all rows are one group
 /// @param groups reads [#PASS], and gives the keys and aggregates
 /// @param rest reads all these groups, and takes the place of the SELECT
 public record PassPlan(
         QueryNode rows, List<String> keys, QueryNode groups, QueryNode rest, HeldValues held) {
     /// The relation with all rows of some groups.
     public static final String PASS = "__terrane_pass";
+
+    /// The functions that make a short value of a list.
+    private static final String FINISHING =
+            "__(hll|uddsketch)_(state|merged)|__vec_(sum|avg|product)|" + PercentileCall.WEIGHTED;
 
     /// @param select without positions in the text; is not changed
     /// @param table that will have the groups
@@ -54,13 +58,9 @@ public record PassPlan(
             var results = headings.apply(select);
             var read = headings.apply(QueryNode.allOf(select.from()));
             unless(!results.isEmpty() && !read.isEmpty(), "it cannot stand alone");
-            return Optional.of(
-                    divide(
-                            select,
-                            table,
-                            functions,
-                            new SelectNames(select.node(), read),
-                            results));
+            var names = new SelectNames(select.node(), read);
+            return Optional.of(divide(select, table, functions, names, results))
+                    .filter(plan -> !plan.keys().isEmpty() || plan.hasPercentiles());
         } catch (OtherQueryException e) {
             return Optional.empty();
         }
@@ -88,8 +88,10 @@ public record PassPlan(
             List<String> headings) {
         var keys = names.groups(select.node(), functions);
         unless(
-                keys.stream().anyMatch(key -> Trees.parts(Expr.of(key)).anyMatch(Trees::isName)),
-                "it has one group");
+                keys.isEmpty()
+                        || keys.stream()
+                                .anyMatch(key -> Trees.parts(Expr.of(key)).anyMatch(Trees::isName)),
+                "its keys are constant");
         unless(
                 keys.stream().noneMatch(key -> changesRows(Expr.of(key))),
                 "a key is not a value of its row");
@@ -104,6 +106,11 @@ public record PassPlan(
                                 SqlNodes.column(
                                         GroupResults.partName(GroupResults.place(call, calls))));
         var rest = results.over(table, headings);
+        var held =
+                calls.stream()
+                        .map(Expr::of)
+                        .map(HeldValues::of)
+                        .reduce(HeldValues.NONE, HeldValues::plus);
 
         var rows =
                 Trees.select(
@@ -125,10 +132,7 @@ public record PassPlan(
                 IntStream.range(0, keys.size()).mapToObj(GroupResults::keyName).toList(),
                 groups,
                 rest,
-                calls.stream()
-                        .map(Expr::of)
-                        .map(HeldValues::of)
-                        .reduce(HeldValues.NONE, HeldValues::plus));
+                held);
     }
 
     /// Puts columns in the places of what some calls read of a row.
@@ -145,8 +149,8 @@ public record PassPlan(
         return operands;
     }
 
-    /// Moves the functions that turn lists into sketches out of the rest, which would compute them
-    /// for thousands of long lists at a time.
+    /// Moves the functions that turn lists into sketches and the like out of the rest, which would
+    /// compute them for thousands of long lists at a time.
     ///
     /// @return the columns that the rest then needs
     private static List<Expr> finishSketches(QueryNode rest, List<Expr> parts) {
@@ -159,8 +163,7 @@ public record PassPlan(
 
     private static void take(Expr part, Map<List<String>, Expr> calls, List<JsonNode> needed) {
         var value =
-                part.is(Expr.Kind.COLUMN_REF)
-                                || part.function().matches("__(hll|uddsketch)_(state|merged)")
+                part.is(Expr.Kind.COLUMN_REF) || part.function().matches(FINISHING)
                         ? Trees.replaceNames(
                                         part, name -> Optional.ofNullable(calls.get(name.path())))
                                 .filter(_ -> !part.has(Expr.Kind.WINDOW))
@@ -192,6 +195,10 @@ public record PassPlan(
         return "__operand_" + index;
     }
 
+    private boolean hasPercentiles() {
+        return groups.items().stream().anyMatch(call -> PercentileCall.of(call).isPresent());
+    }
+
     /// Whether an aggregate shows the order of its rows.
     public boolean needsOrder() {
         return groups.items().stream()
@@ -206,7 +213,7 @@ public record PassPlan(
     /// A query that DuckDB refuses if a macro in [#rest] hides an aggregate.
     public QueryNode check() {
         var query = rest.copy();
-        query.addItem(Expr.column(List.of(keys.getFirst())));
+        query.addItem(Expr.column(List.of(groups.items().getFirst().alias().orElseThrow())));
         return query;
     }
 }

@@ -37,21 +37,29 @@ public record CommonTables(List<Entry> entries) {
     /// The names, in lower case, of those in a statement that have one reader. None if two have the
     /// same name, because a query could then mean others in another place.
     public static Set<String> readOnce(QueryNode statement) {
-        var entries =
-                QueryNode.within(statement.node()).stream()
-                        .flatMap(each -> of(each).stream())
-                        .toList();
+        var entries = within(statement);
         var tables =
                 entries.isEmpty()
                         ? List.<RelationNode>of()
                         : RelationNode.tablesWithin(statement.node());
-        if (entries.stream().map(CommonTables::name).distinct().count() < entries.size()) {
+        if (!haveOwnNames(entries)) {
             return Set.of();
         }
         return entries.stream()
                 .filter(entry -> tables.stream().filter(table -> means(table, entry)).count() == 1)
                 .map(CommonTables::name)
                 .collect(Collectors.toUnmodifiableSet());
+    }
+
+    /// Those that a statement or any query in it defines.
+    public static List<JsonNode> within(QueryNode statement) {
+        return QueryNode.within(statement.node()).stream()
+                .flatMap(each -> of(each).stream())
+                .toList();
+    }
+
+    public static boolean haveOwnNames(List<JsonNode> entries) {
+        return entries.stream().map(CommonTables::name).distinct().count() == entries.size();
     }
 
     /// In lower case.

@@ -1,9 +1,10 @@
-package terrane.query.execute;
+package terrane.query.execute.pass;
 
 import org.jspecify.annotations.Nullable;
 
 import terrane.core.TerraneException;
 import terrane.duckdb.DuckSession;
+import terrane.query.execute.QueryDescriber;
 import terrane.query.result.QueryResult.ResultColumn;
 import terrane.query.sql.analyze.Binder;
 import terrane.query.sql.distribute.CommonTableInlining;
@@ -12,10 +13,13 @@ import terrane.query.sql.pass.PassPlan;
 import terrane.query.sql.tree.FunctionKinds;
 import terrane.query.sql.tree.KnownTrees;
 import terrane.query.sql.tree.QueryNode;
+import terrane.query.sql.tree.RelationNode;
 import terrane.query.sql.tree.SqlAst;
 import terrane.query.sql.tree.SqlNodes;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 
 /// Computes the groups of a statement beforehand, some at a time, if their aggregates may hold more
@@ -28,21 +32,38 @@ public final class GroupPasses {
     ///   than it would
     /// @param rowCount of these relations, at most
     /// @return what to run instead
-    /// @throws TerraneException.Rejected with code TOO_LARGE if even a few groups do not fit
+    /// @throws TerraneException.Rejected with code TOO_LARGE if the lists of one group do not fit
     public String prepare(DuckSession session, String sql, long rowCount)
             throws InterruptedException {
+        return prepare(session, sql, rowCount, session.memoryBytes());
+    }
+
+    /// @param memoryBytes for which the passes are planned
+    public String prepare(DuckSession session, String sql, long rowCount, long memoryBytes)
+            throws InterruptedException {
         long rowBytes = HeldValues.guessRowBytes(sql);
-        if (rowBytes == 0 || rowCount < session.memoryBytes() / rowBytes) {
-            return sql;
-        }
+        return rowBytes == 0 || rowCount < memoryBytes / rowBytes
+                ? sql
+                : prepare(session, sql, memoryBytes, false);
+    }
+
+    /// For a statement that has run out of memory. This also stores the common table expressions
+    /// with several readers, with all their columns, so that these readers can take passes.
+    public String prepareAfterFailure(DuckSession session, String sql) throws InterruptedException {
+        return prepare(session, sql, session.memoryBytes(), true);
+    }
+
+    private String prepare(DuckSession session, String sql, long memoryBytes, boolean storesCommon)
+            throws InterruptedException {
         try {
-            return rewrite(session, sql);
+            return rewrite(session, sql, memoryBytes, storesCommon);
         } catch (Binder.Interrupted e) {
             throw e.original();
         }
     }
 
-    private String rewrite(DuckSession session, String sql) throws InterruptedException {
+    private String rewrite(DuckSession session, String sql, long memoryBytes, boolean storesCommon)
+            throws InterruptedException {
         var kinds = functions(session);
         var describer = new QueryDescriber(session, trees, List.of());
         Function<QueryNode, List<ResultColumn>> columns = query -> describer.columns(query.copy());
@@ -52,7 +73,15 @@ public final class GroupPasses {
         if (expected.isEmpty()) {
             return sql;
         }
-        CommonTableInlining.apply(root, kinds, columns);
+        var stored = new ArrayList<String>();
+        CommonTableInlining.apply(
+                root,
+                kinds,
+                columns,
+                query ->
+                        storesCommon && !columns.apply(query).isEmpty()
+                                ? Optional.of(store(session, describer.print(query), stored))
+                                : Optional.empty());
         int done = 0;
         var innerFirst = QueryNode.within(root.node()).reversed();
         for (int i = 0; i < innerFirst.size(); i++) {
@@ -69,13 +98,28 @@ public final class GroupPasses {
             var written = select.copy();
             select.become(plan.rest());
             if (columns.apply(root).equals(expected)) {
-                table.fill();
+                table.fill(memoryBytes);
                 done++;
             } else {
                 select.become(written);
             }
         }
         return done == 0 ? sql : describer.print(root);
+    }
+
+    /// @param stored the names of the tables that this has made
+    /// @return a query of the new one
+    private static QueryNode store(DuckSession session, String sql, List<String> stored) {
+        stored.add("__terrane_common_" + stored.size());
+        try {
+            return session.run(() -> {
+                session.execute(
+                        "CREATE OR REPLACE TEMP TABLE %s AS %s".formatted(stored.getLast(), sql));
+                return QueryNode.allOf(RelationNode.temporary(stored.getLast()));
+            });
+        } catch (InterruptedException e) {
+            throw new Binder.Interrupted(e);
+        }
     }
 
     private FunctionKinds functions(DuckSession session) throws InterruptedException {

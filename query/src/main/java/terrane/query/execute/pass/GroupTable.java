@@ -1,9 +1,10 @@
-package terrane.query.execute;
+package terrane.query.execute.pass;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.duckdb.DuckErrors;
 import terrane.duckdb.DuckSession;
+import terrane.query.execute.QueryDescriber;
 import terrane.query.result.QueryResult.ResultColumn;
 import terrane.query.sql.pass.GroupPass;
 import terrane.query.sql.pass.PassPlan;
@@ -18,6 +19,9 @@ import java.util.stream.Collectors;
 /// DuckDB can move to the disk.
 final class GroupTable {
     private static final String ROWS = "__terrane_pass_rows";
+
+    /// The keys of the groups of one hash whose percentiles need a sort.
+    private static final String LARGE = "__terrane_large_groups";
 
     /// A pass may take one part in so many of DuckDB's memory, which other queries use too.
     private static final int MEMORY_PARTS = 3;
@@ -37,12 +41,15 @@ final class GroupTable {
     private final String rows;
     private final String groups;
     private final List<ResultColumn> columns;
+    private final QueryDescriber describer;
 
     GroupTable(DuckSession session, String name, PassPlan plan, QueryDescriber describer) {
         this.session = session;
         this.name = name;
         this.plan = plan;
-        this.hash = "hash(%s)".formatted(String.join(", ", plan.keys()));
+        this.describer = describer;
+        this.hash =
+                plan.keys().isEmpty() ? "0" : "hash(%s)".formatted(String.join(", ", plan.keys()));
         this.rows =
                 "SELECT (%s %% %d)::SMALLINT AS __hash, * FROM (%s)"
                         .formatted(hash, GroupPass.HASHES, describer.print(plan.rows()));
@@ -59,7 +66,8 @@ final class GroupTable {
                 session.execute(
                         "CREATE OR REPLACE TEMP TABLE %s AS %s LIMIT 0".formatted(ROWS, rows));
                 select(new GroupPass(0, 0));
-                session.execute("CREATE OR REPLACE TEMP TABLE %s AS %s".formatted(name, groups));
+                session.execute(
+                        "CREATE OR REPLACE TEMP TABLE %s AS %s LIMIT 0".formatted(name, groups));
                 return true;
             } catch (SQLException e) {
                 return false;
@@ -68,25 +76,35 @@ final class GroupTable {
     }
 
     private void select(GroupPass pass) throws SQLException {
-        session.execute(
-                "CREATE OR REPLACE TEMP VIEW %s AS FROM %s WHERE __hash BETWEEN %d AND %d"
-                        .formatted(PassPlan.PASS, ROWS, pass.first(), pass.last()));
+        select(pass, "");
     }
 
-    void fill() throws InterruptedException {
+    /// @param join leaves some of its rows
+    private void select(GroupPass pass, String join) throws SQLException {
+        session.execute(
+                "CREATE OR REPLACE TEMP VIEW %s AS FROM %s %s WHERE __hash BETWEEN %d AND %d"
+                        .formatted(PassPlan.PASS, ROWS, join, pass.first(), pass.last()));
+    }
+
+    void fill(long memoryBytes) throws InterruptedException {
         if (!session.run(() -> fits("INSERT INTO %s %s".formatted(ROWS, rows)))) {
             throw tooLarge();
         }
         long[] bytes = session.run(this::measure);
-        long bytesMax = session.memoryBytes() / MEMORY_PARTS;
+        long bytesMax = memoryBytes / MEMORY_PARTS;
         var passes = new ArrayDeque<>(GroupPass.divide(bytes, 0, bytesMax));
+        if (passes.isEmpty() && plan.keys().isEmpty()) {
+            passes.add(new GroupPass(0, 0)); // no rows are one group too
+        }
         if (passes.size() > UNSORTED_PASSES_MAX) {
             int count = passes.size();
             var _ = session.run(() -> sort(count));
         }
         while (!passes.isEmpty()) {
             var pass = passes.remove();
-            if (!session.run(() -> add(pass))) {
+            if (pass.first() == pass.last()) {
+                addOneHash(pass, bytes[pass.first()], memoryBytes);
+            } else if (!session.run(() -> add(pass))) {
                 bytesMax = Arrays.stream(bytes, pass.first(), pass.last() + 1).sum() / SHRINKING;
                 passes = new ArrayDeque<>(GroupPass.divide(bytes, pass.first(), bytesMax));
             }
@@ -133,11 +151,52 @@ final class GroupTable {
     /// @return false if it has added nothing, and smaller passes may fit
     private boolean add(GroupPass pass) throws SQLException {
         select(pass);
-        boolean isAdded = fits("INSERT INTO %s %s".formatted(name, groups));
-        if (!isAdded && pass.first() == pass.last()) {
+        return add(groups);
+    }
+
+    private boolean add(String query) throws SQLException {
+        return fits("INSERT INTO %s %s".formatted(name, query));
+    }
+
+    private void addOneHash(GroupPass pass, long bytes, long memoryBytes)
+            throws InterruptedException {
+        var percentiles = new SortedPercentiles(session, plan, name, describer);
+        // The estimate has room for arrays that double, and a failure takes less time than a sort.
+        boolean isTried = bytes <= 2 * memoryBytes || percentiles.isEmpty();
+        if (isTried && session.run(() -> add(pass))) {
+            return;
+        }
+        long rowsMax = memoryBytes / MEMORY_PARTS / SHRINKING / Math.max(1, plan.held().rowBytes());
+        if (percentiles.isEmpty() || !session.run(() -> addBySorts(pass, rowsMax, percentiles))) {
             throw tooLarge();
         }
-        return isAdded;
+    }
+
+    /// Takes the groups with more rows one by one, and then the others together.
+    private boolean addBySorts(GroupPass pass, long rowsMax, SortedPercentiles percentiles)
+            throws SQLException {
+        select(pass);
+        if (plan.keys().isEmpty()) {
+            return add(percentiles.find());
+        }
+        session.execute(
+                "CREATE OR REPLACE TEMP TABLE %s AS SELECT %s FROM %s GROUP BY %2$s HAVING count(*) > %4$d"
+                        .formatted(LARGE, String.join(", ", plan.keys()), PassPlan.PASS, rowsMax));
+        String keys =
+                plan.keys().stream()
+                        .map(key -> "%s.%s IS NOT DISTINCT FROM large.%2$s".formatted(ROWS, key))
+                        .collect(Collectors.joining(" AND "));
+        for (long group = session.count(LARGE) - 1; group >= 0; group--) {
+            select(
+                    pass,
+                    "SEMI JOIN (FROM %s WHERE rowid = %d) large ON %s"
+                            .formatted(LARGE, group, keys));
+            if (!add(percentiles.find())) {
+                return false;
+            }
+        }
+        select(pass, "ANTI JOIN %s large ON %s".formatted(LARGE, keys));
+        return add(groups);
     }
 
     /// Runs a statement, which changes nothing if memory runs out.
