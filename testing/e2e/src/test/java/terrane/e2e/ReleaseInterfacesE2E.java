@@ -20,9 +20,9 @@ class ReleaseInterfacesE2E {
                 .filter(release -> release.format() < 8 || release.format() > 10);
     }
 
-    /// Level 20 has all their requests too.
+    /// Level 21 has all their requests too.
     private static boolean isRepeatedLater(Release release) {
-        return release.format() > 2 && release.format() < 20;
+        return release.format() > 2 && release.format() < 21;
     }
 
     static Stream<Release> releasesWithOwnRequests() {

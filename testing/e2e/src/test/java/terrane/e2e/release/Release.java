@@ -34,7 +34,8 @@ public record Release(int format, String commit) {
                     new Release(17, "cdb3c7b2"),
                     new Release(18, "c4a94399"),
                     new Release(19, "bbbfee93"),
-                    new Release(20, "df2b7b52"));
+                    new Release(20, "df2b7b52"),
+                    new Release(21, "d27038f2"));
 
     private static final Path ROOT = Path.of(System.getProperty("terrane.root", "../.."));
 
