@@ -134,7 +134,8 @@ final class DeltaRuns {
         return new Places(Math.min(from, end), end);
     }
 
-    /// As [#find], for a set of few numbers. It passes a run that has none of them in one step.
+    /// As [#find], for a set of few numbers. It passes a run that has none of them in one step, and
+    /// takes the whole of one that they outnumber.
     ///
     /// @param few ascending
     Places find(int[] few, int count) {
@@ -152,11 +153,14 @@ final class DeltaRuns {
                 int found = Arrays.binarySearch(few, least);
                 next = found >= 0 ? found : -found - 1;
             }
-            for (; next < few.length && few[next] <= greatest; next++) {
-                if (delta == 0) {
-                    from = Math.min(from, at);
-                    end = at + length;
-                } else if ((few[next] - value) % delta == 0) {
+            int tested = delta == 0 ? 0 : length;
+            boolean isWhole = next + tested < few.length && few[next + tested] <= greatest;
+            if (isWhole) {
+                from = Math.min(from, at);
+                end = at + length;
+            }
+            for (; !isWhole && next < few.length && few[next] <= greatest; next++) {
+                if ((few[next] - value) % delta == 0) {
                     int place = at + (few[next] - value) / delta - 1;
                     from = Math.min(from, place);
                     end = Math.max(end, place + 1);

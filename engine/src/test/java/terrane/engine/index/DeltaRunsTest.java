@@ -27,13 +27,14 @@ class DeltaRunsTest {
                     IntStream.range(0, values.length)
                             .filter(at -> Arrays.binarySearch(few, values[at]) >= 0)
                             .toArray();
-            assertThat(found)
+            var exact =
+                    places.length == 0
+                            ? new DeltaRuns.Places(0, 0)
+                            : new DeltaRuns.Places(places[0], places[places.length - 1] + 1);
+            // No run is outnumbered by three.
+            assertThat(few.length <= 3 ? found : found.and(exact))
                     .as("%s in %s", Arrays.toString(few), Arrays.toString(values))
-                    .isEqualTo(
-                            places.length == 0
-                                    ? new DeltaRuns.Places(0, 0)
-                                    : new DeltaRuns.Places(
-                                            places[0], places[places.length - 1] + 1));
+                    .isEqualTo(exact);
         }
     }
 
