@@ -70,10 +70,12 @@ CREATE MACRO clamp_max(x, greatest_value) AS
   CASE WHEN x > greatest_value THEN greatest_value ELSE x END;
 CREATE MACRO __bucket_span(low, high, count) AS CASE
   WHEN count < 1 THEN error('width_bucket needs at least one bucket')
-  WHEN low = high OR NOT isfinite(high - low) THEN error('width_bucket needs two different, finite bounds')
+  WHEN low = high OR NOT isfinite(high - low)
+  THEN error('width_bucket needs two different, finite bounds')
   ELSE high - low END;
 CREATE MACRO width_bucket(x, thresholds) AS list_transform([x], lambda operand:
-  CASE WHEN operand IS NOT NULL THEN len(list_filter(thresholds, lambda t: t <= operand)) END)[1]::INTEGER;
+  CASE WHEN operand IS NOT NULL THEN len(list_filter(thresholds, lambda t: t <= operand)) END
+  )[1]::INTEGER;
 CREATE MACRO format_number(x, digits) AS
   format('{:,.' || clamp(digits::BIGINT, 0, 30) || 'f}', x::DOUBLE);
 

@@ -76,7 +76,8 @@ class GroupPassesTest {
             quantile_cont(w, [0.5]) FILTER (i < 0), median(w) FILTER (i < 0), mad(w) FILTER (i < 0)
             quantile_cont(w::FLOAT, 0.37), mad(w::FLOAT), quantile_cont(w::DECIMAL(18, 3), 0.37)
             round(__weighted_quantile(list([w, v]), 0.37), 6), __weighted_quantile(list([w, v]), 1)
-            __weighted_quantile(list([w, v]) FILTER (i < 0), 1), __weighted_quantile(list([w, v]), 0)
+            __weighted_quantile(list([w, v]) FILTER (i < 0), 1)
+            __weighted_quantile(list([w, v]), 0)
             mad(w::DECIMAL(9, 1)), quantile_cont(w::DECIMAL(30, 3), 0.61), median(host || i)
             quantile_cont(make_timestamp(i * i), 0.41), median(to_seconds(w)), median(i % 2 = 0)
             """;

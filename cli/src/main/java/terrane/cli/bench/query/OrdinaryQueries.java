@@ -96,6 +96,8 @@ public final class OrdinaryQueries {
               usage_idle <= 50) ORDER BY hostname, greptime_timestamp DESC
             union-medians: SELECT hostname, median(usage) FROM (SELECT hostname, usage_user AS \
               usage FROM %1$s UNION ALL SELECT hostname, usage_system FROM %1$s) GROUP BY hostname
+            unnested-median: SELECT median(usage) FROM (SELECT unnest([usage_user, usage_system, \
+              usage_idle]) AS usage FROM %1$s)
             pivot: SELECT * FROM (SELECT date_trunc('hour', greptime_timestamp) AS hour, team, \
               usage_user FROM %1$s) PIVOT (avg(usage_user) FOR team IN ('SF', 'NYC', 'LON', 'CHI'))
             unpivot: SELECT name, team, avg(value) FROM (UNPIVOT %1$s ON COLUMNS('^usage_')) GROUP \

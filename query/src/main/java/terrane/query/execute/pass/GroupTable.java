@@ -180,7 +180,8 @@ final class GroupTable {
             return add(percentiles.find());
         }
         session.execute(
-                "CREATE OR REPLACE TEMP TABLE %s AS SELECT %s FROM %s GROUP BY %2$s HAVING count(*) > %4$d"
+                ("CREATE OR REPLACE TEMP TABLE %1$s AS SELECT %2$s FROM %3$s"
+                                + " GROUP BY %2$s HAVING count(*) > %4$d")
                         .formatted(LARGE, String.join(", ", plan.keys()), PassPlan.PASS, rowsMax));
         String keys =
                 plan.keys().stream()
