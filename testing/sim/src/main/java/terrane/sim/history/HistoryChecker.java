@@ -3,12 +3,13 @@ package terrane.sim.history;
 import terrane.core.table.MergeMode;
 
 import java.util.ArrayList;
-import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -207,10 +208,13 @@ public final class HistoryChecker {
     private void checkAbsent(Read read, String key, Set<Long> before) {
         var table = read.scope().table();
         var writes = written.of(table, key);
-        var newestFirst = writes.reversed().values(); // so a later write is found at once
+        var last =
+                writes.values().stream()
+                        .filter(write -> !write.isDelete() && mustBeSeen(write, read))
+                        .max(Comparator.comparingLong(write -> write.span().beganNanos()));
         var deletes =
                 written.deletes(table, key).stream()
-                        .filter(delete -> canBeLast(delete, read, newestFirst))
+                        .filter(delete -> canBeLast(delete, read, last))
                         .toList();
         if (deletes.isEmpty()) {
             writes.forEach((serial, write) -> {
@@ -235,15 +239,15 @@ public final class HistoryChecker {
     }
 
     /// Whether a read can see the key as this delete left it.
-    private static boolean canBeLast(Write delete, Read read, Collection<Write> writes) {
+    ///
+    /// @param last of the writes that the read must see, the one that began last
+    private static boolean canBeLast(Write delete, Read read, Optional<Write> last) {
         if (delete.outcome() == WriteOutcome.REFUSED || read.span().isBefore(delete.span())) {
             return false;
         }
         // One with an unknown outcome may land at any time.
         return delete.outcome() == WriteOutcome.UNKNOWN
-                || writes.stream()
-                        .filter(write -> !write.isDelete() && mustBeSeen(write, read))
-                        .noneMatch(write -> delete.span().isBefore(write.span()));
+                || last.filter(write -> delete.span().isBefore(write.span())).isEmpty();
     }
 
     /// A row must not be seen if an acknowledged write replaced it before the read began.
