@@ -28,6 +28,19 @@ methods: PUSHDOWN
 | 3 | 1 |
 | NULL | 1 |
 
+SELECT width_bucket(max(a.v), (SELECT list(n ORDER BY n) FROM t WHERE n > 0)) FROM t AS a WHERE k = 'z';
+| 0 |
+
+SELECT width_bucket(a.n, (SELECT list(n ORDER BY n) FROM t WHERE n > 0)) FROM t AS a WHERE k = 'a' ORDER BY ts;
+| 1 |
+| 2 |
+| 3 |
+
+-- Of one pair, and of so many that the search takes several steps. No name hides one of the macros.
+SELECT approx_percentile_cont_with_weight(i, 1, 0.5) FILTER (i = 7), approx_percentile_cont_with_weight(i::DOUBLE, 2, 0.25)
+FROM (SELECT i, i AS t, i AS size, i AS hit, i AS rank FROM range(20000) r(i)) t;
+| 7 | 4999.5 |
+
 SELECT width_bucket('nan'::DOUBLE, 0, 1, 3), width_bucket('-inf'::DOUBLE, 0, 1, 3);
 | 4 | 0 |
 

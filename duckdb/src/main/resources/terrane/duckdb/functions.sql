@@ -73,9 +73,8 @@ CREATE MACRO __bucket_span(low, high, count) AS CASE
   WHEN low = high OR NOT isfinite(high - low)
   THEN error('width_bucket needs two different, finite bounds')
   ELSE high - low END;
-CREATE MACRO width_bucket(x, thresholds) AS list_transform([x], lambda operand:
-  CASE WHEN operand IS NOT NULL THEN len(list_filter(thresholds, lambda t: t <= operand)) END
-  )[1]::INTEGER;
+CREATE MACRO width_bucket(x, thresholds) AS list_transform([row(x, thresholds)], lambda a:
+  CASE WHEN a[1] IS NOT NULL THEN len(list_filter(a[2], lambda t: t <= a[1])) END)[1]::INTEGER;
 CREATE MACRO format_number(x, digits) AS
   format('{:,.' || clamp(digits::BIGINT, 0, 30) || 'f}', x::DOUBLE);
 
@@ -188,18 +187,17 @@ CREATE MACRO __weighted_search(weights, wanted, before) AS list_reduce(
   lambda s, p: CASE WHEN s[3] = 1 OR wanted < s[2] + p[1] THEN [s[1], s[2], 1]
   ELSE [s[1] + 1, s[2] + p[1], 0] END, [1, before, 0]::DOUBLE[]);
 -- Steps are slow, and a lambda copies the lists that it uses for each element. So the search keeps
--- a sixteenth of the weights a few times.
+-- a sixteenth of the weights a few times. A part is (weights, how many lie before them, their sum).
 CREATE MACRO __weighted_part(part, wanted) AS list_transform([part], lambda t:
-  list_transform([greatest(32, 1 + len(t.weights) // 16)], lambda size:
-  list_transform([__weighted_search(list_transform(range(0, len(t.weights), size),
-  lambda i: list_sum(t.weights[i + 1:i + size])), wanted, t.before)], lambda hit:
-  {weights: t.weights[(hit[1]::BIGINT - 1) * size + 1:hit[1]::BIGINT * size],
-  skipped: t.skipped + (hit[1]::BIGINT - 1) * size, before: hit[2]})[1])[1])[1];
+  list_transform([greatest(32, 1 + len(t[1]) // 16)], lambda size:
+  list_transform([__weighted_search(list_transform(range(0, len(t[1]), size),
+  lambda i: list_sum(t[1][i + 1:i + size])), wanted, t[3])], lambda hit:
+  row(t[1][(hit[1]::BIGINT - 1) * size + 1:hit[1]::BIGINT * size],
+  t[2] + (hit[1]::BIGINT - 1) * size, hit[2]))[1])[1])[1];
 CREATE MACRO __weighted_rank(ps, ws, wanted) AS list_transform([__weighted_part(__weighted_part(
-  __weighted_part({weights: ws, skipped: 0::BIGINT, before: 0::DOUBLE}, wanted), wanted), wanted)],
-  lambda last: list_transform([__weighted_search(last.weights, wanted, last.before)], lambda hit:
-  __weighted_at(ps, last.skipped + hit[1]::BIGINT,
-  (wanted - hit[2]) / last.weights[hit[1]::BIGINT]))[1])[1];
+  __weighted_part(row(ws, 0::BIGINT, 0::DOUBLE), wanted), wanted), wanted)],
+  lambda t: list_transform([__weighted_search(t[1], wanted, t[3])], lambda hit:
+  __weighted_at(ps, t[2] + hit[1]::BIGINT, (wanted - hit[2]) / t[1][hit[1]::BIGINT]))[1])[1];
 CREATE MACRO __weighted_quantile(points, q) AS list_transform(
   [list_sort(list_filter(points, lambda p: p[1] IS NOT NULL AND p[2] > 0))], lambda sorted:
   CASE WHEN q < 0 OR q > 1 THEN error('a percentile is a number from 0 to 1')

@@ -388,17 +388,16 @@ final class FunctionTable {
 
     /// No macro, because scans compute this arithmetic. A value that is volatile is drawn once.
     private static Optional<Expr> widthBucket(Expr call, Site site) {
-        String place =
-                "$4::INTEGER * (%s - $2::DOUBLE) / __bucket_span($2::DOUBLE, $3::DOUBLE,"
-                    + " $4::INTEGER)";
+        String span = "__bucket_span($2::DOUBLE, $3::DOUBLE, $4::INTEGER)";
+        String place = "$4::INTEGER * ($1::DOUBLE - $2::DOUBLE) / " + span;
         String bucket =
                 "CASE WHEN %1$s < 0 THEN 0 WHEN %1$s >= $4::INTEGER THEN $4::INTEGER + 1 ELSE"
-                    + " floor(%1$s)::INTEGER + 1 END";
+                        + " floor(%1$s)::INTEGER + 1 END";
         String sql =
                 Trees.isVolatile(call.node(), site.binder().functions())
                         ? "list_transform([%s], lambda __p: %s)[1]"
-                                .formatted(place.formatted("$1::DOUBLE"), bucket.formatted("__p"))
-                        : bucket.formatted(place.formatted("$1::DOUBLE"));
+                                .formatted(place, bucket.formatted("__p"))
+                        : bucket.formatted(place);
         return new Template(sql).apply(call, site);
     }
 
