@@ -5,6 +5,7 @@ import picocli.CommandLine.Mixin;
 
 import terrane.cli.bench.BenchClusterOptions.BenchCluster;
 import terrane.cli.bench.metrics.ShortMetricsRun;
+import terrane.cli.bench.query.LogBench;
 import terrane.cli.bench.split.SplitBench;
 import terrane.cli.client.AdminClient;
 import terrane.cli.client.SqlClient;
@@ -22,8 +23,9 @@ import java.util.function.Consumer;
         name = "all",
         mixinStandardHelpOptions = true,
         description = {
-            "Runs migration, split, ingest, query and metrics for some seconds on one cluster, to"
-                + " see whether it works. Figures to compare come from each benchmark by itself.",
+            "Runs migration, split, ingest, query, logs and metrics for some seconds on one"
+                + " cluster, to see whether it works. Figures to compare come from each benchmark"
+                + " by itself.",
             "%nThe exit code is 1 if one of them failed."
         },
         footer = {"", ExitCode.HELP})
@@ -47,6 +49,8 @@ final class AllCommand implements Callable<Integer> {
     private static final QueryBench.Rows SEVERAL_REGIONS =
             new QueryBench.Rows(TABLE + "_regions", 200, 720, 4);
 
+    private static final int LOG_LINES = 150_000;
+
     private static final Duration MIGRATION_WARM_UP = Duration.ofSeconds(2);
     private static final int MIGRATIONS = 8;
     private static final MigrationBench.Load MIGRATION_LOAD = new MigrationBench.Load(4, 100, 100);
@@ -68,6 +72,9 @@ final class AllCommand implements Callable<Integer> {
                                     cluster.frontend(), cluster.clock(), System.err::println)
                             && migrate(cluster)
                             && split(cluster);
+            if (isClean) {
+                searchLogs(cluster);
+            }
             return isClean ? ExitCode.OK : ExitCode.FAILED;
         }
     }
@@ -94,6 +101,13 @@ final class AllCommand implements Callable<Integer> {
             System.out.println(report.text());
             return report.isClean();
         }
+    }
+
+    /// A failure is an exception.
+    private static void searchLogs(BenchCluster cluster) throws InterruptedException {
+        var bench = new LogBench(cluster.frontend(), cluster.clock(), LOG_LINES);
+        bench.run(TABLE + "_logs", /* hasIndexes= */ false)
+                .forEach((step, millis) -> System.out.printf("logs, %s: %.0f ms%n", step, millis));
     }
 
     private static boolean migrate(BenchCluster cluster) throws InterruptedException {

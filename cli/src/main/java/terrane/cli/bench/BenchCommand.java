@@ -4,6 +4,7 @@ import picocli.CommandLine.Command;
 
 import terrane.cli.bench.metrics.MetricsCommand;
 import terrane.cli.bench.query.DevicesCommand;
+import terrane.cli.bench.query.LogsCommand;
 import terrane.cli.bench.query.WideCommand;
 import terrane.cli.bench.split.PartitionsCommand;
 import terrane.cli.bench.split.SplitCommand;
@@ -25,6 +26,7 @@ import terrane.cli.process.ExitCode;
             QueryCommand.class,
             WideCommand.class,
             DevicesCommand.class,
+            LogsCommand.class,
             MetasrvCommand.class,
             ImportBenchCommand.class,
             AllCommand.class

@@ -7,6 +7,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import terrane.cli.bench.query.LogBench;
+import terrane.core.time.SystemClock;
+
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -57,6 +60,70 @@ class TextSearchPropertyTest {
             }
         }
         assertThat(inScans).isGreaterThan(Dice.rounds(QUERIES) / 20);
+    }
+
+    /// Each host has pages of its own and one word, so the filters of most pages rule a search out.
+    @Test
+    void filtersOfPagesChangeNoResult(CaseCluster cluster)
+            throws IOException, InterruptedException {
+        try (var session = cluster.open("text_filters")) {
+            session.execute(
+                    """
+                    CREATE TABLE t (host INT PRIMARY KEY, ts TIMESTAMP TIME INDEX, line STRING);
+                    INSERT INTO t SELECT i %% %d, make_timestamp(i * 1000), if(i %% 101 = 0, NULL,
+                    if(i %% 7 = 0, '', i || repeat('-', 900) || ' ') || ['%s'][i %% %1$d + 1])
+                    FROM range(6000) r(i);
+                    ADMIN flush_table('t')
+                    """
+                            .formatted(WORDS.size(), String.join("', '", WORDS)));
+            for (int round = 0; round < Dice.rounds(QUERIES); round++) {
+                String query =
+                        dice.pick(
+                                        "SELECT %s AS k, count(*) FROM t GROUP BY k ORDER BY k",
+                                        "SELECT count(*) FROM t WHERE %s",
+                                        "SELECT count(*) FROM t WHERE NOT (%s)",
+                                        "SELECT host, ts FROM t WHERE %s ORDER BY ts LIMIT 20")
+                                .formatted(rareSearch());
+
+                var expected = session.runOnce("SET direct_scan = false; " + query);
+
+                assertThat(expected.error()).as(query).isEmpty();
+                assertThat(session.runOnce(query))
+                        .as("with %s: %s", dice, query)
+                        .isEqualTo(expected);
+            }
+        }
+    }
+
+    private String rareSearch() {
+        return dice.pick(
+                        "line LIKE '%%%s%%'",
+                        "line ILIKE '%%- %s'",
+                        "line NOT ILIKE '%%%s%%'",
+                        "line ~ '%s|%s'",
+                        "matches_term(line, '%s')",
+                        "line = '%s'",
+                        "line <> '%s'",
+                        "line IN ('%s', '%s')")
+                .formatted(dice.pick(WORDS.subList(0, 7)), dice.pick(WORDS.subList(0, 7)));
+    }
+
+    @Test
+    void benchmarkWritesItsLines(CaseCluster cluster) throws IOException, InterruptedException {
+        try (var session = cluster.open("logs_bench")) {
+            var millis =
+                    new LogBench(cluster.address(), new SystemClock(), 80)
+                            .run("bench_logs", /* hasIndexes= */ true);
+
+            assertThat(millis).containsKeys("write", "flush", "trace id, flushed");
+            assertThat(
+                            session.run(
+                                            "SELECT count(DISTINCT message), count(DISTINCT"
+                                                    + " trace_id) FROM public.bench_logs")
+                                    .rows())
+                    .containsExactly("| 80 | 10 |");
+            session.execute("DROP TABLE public.bench_logs NOW");
+        }
     }
 
     @Test

@@ -7,6 +7,7 @@ import terrane.engine.page.PlainTexts;
 import terrane.engine.page.TextMemo;
 import terrane.engine.series.SeriesRequest;
 import terrane.engine.series.SourcePages;
+import terrane.engine.text.TextFilter;
 import terrane.engine.text.TextFunction;
 
 import java.io.IOException;
@@ -50,6 +51,10 @@ final class ColumnLoader implements CompiledExpr.Step {
         var texts = isText ? SourcePages.texts(block.run(), place) : null;
         if (texts != null) {
             int first = block.run().firstRow() + block.from();
+            var filter = texts.ruleOut(inPlace, first, first + count);
+            if (filter != null) {
+                return zeros(filter, first, count);
+            }
             var plain = texts.inPlace(first, first + count);
             return plain == null
                     ? copy(texts.read(first, first + count), 0, block)
@@ -66,6 +71,17 @@ final class ColumnLoader implements CompiledExpr.Step {
         }
         var page = run.page(place);
         return page == null ? vector.nulls(count) : vector.of(page, run.firstRow(), count);
+    }
+
+    private RowVector zeros(TextFilter filter, int firstRow, int count) {
+        var zeros = vector.constant(count, 0);
+        if (filter.hasNulls()) {
+            long[] valid = zeros.ownValidity();
+            for (int i = 0; i < count; i++) {
+                valid[i] = filter.isNull(firstRow + i) ? 0 : 1;
+            }
+        }
+        return zeros;
     }
 
     private RowVector compute(PlainTexts texts, int firstRow, RowBlock block) {

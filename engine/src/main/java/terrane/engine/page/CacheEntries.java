@@ -10,12 +10,20 @@ import java.util.concurrent.ConcurrentHashMap;
 /// The entries of a [ScanCache]. Forgets what was not used for the longest time, with one
 /// exception. A repeated scan of more than fits would then lose each page just before it needs it.
 /// So a page that was forgotten, and comes back later than all others have, only passes through a
-/// small part of the cache, and the rest stays.
+/// small part of the cache, and the rest stays. A *summary* spares the work of a much larger entry,
+/// and so ages more slowly.
 ///
 /// Any thread may call [#find] at any time. All other calls must not overlap.
 final class CacheEntries {
     /// The part of the cache that passing entries may take from the others.
     private static final int PASSING_PART = 16;
+
+    /// The part of the cache that summaries may have.
+    private static final int SUMMARY_PART = 2;
+
+    /// How many times longer a summary stays unused. Otherwise each page that a scan unpacks for
+    /// want of one would replace so many others.
+    private static final int SUMMARY_WORTH = 16;
 
     /// Keys that share a slot push each other out, and count as new then.
     private static final int FORGOTTEN_SLOTS_MIN = 1 << 15;
@@ -25,8 +33,9 @@ final class CacheEntries {
 
     private final long bytesMax;
     private final Map<ScanCache.Key, Held> entries = new ConcurrentHashMap<>();
-    private final Queue kept = new Queue();
-    private final Queue passing = new Queue();
+    private final Queue kept = new Queue(1);
+    private final Queue passing = new Queue(1);
+    private final Queue summaries = new Queue(SUMMARY_WORTH);
     private final int[] forgottenHashes;
     private final long[] forgottenUses;
 
@@ -64,7 +73,12 @@ final class CacheEntries {
                         Comparator.<Held>comparingLong(held -> held.sortedUse)
                                 .thenComparingLong(held -> held.added));
 
+        private final int worth;
         long sizeBytes;
+
+        Queue(int worth) {
+            this.worth = worth;
+        }
 
         /// The queue must not be empty.
         Held oldest() {
@@ -80,6 +94,11 @@ final class CacheEntries {
 
         long oldestUse() {
             return sorted.isEmpty() ? Long.MAX_VALUE : oldest().sortedUse;
+        }
+
+        /// As [#oldestUse], to compare with entries of other queues.
+        long weightedUse(long now) {
+            return sorted.isEmpty() ? Long.MAX_VALUE : now - (now - oldestUse()) / worth;
         }
 
         void add(Held held) {
@@ -103,7 +122,7 @@ final class CacheEntries {
     }
 
     long sizeBytes() {
-        return kept.sizeBytes + passing.sizeBytes;
+        return kept.sizeBytes + passing.sizeBytes + summaries.sizeBytes;
     }
 
     ScanCache.@Nullable Entry find(ScanCache.Key key) {
@@ -145,13 +164,32 @@ final class CacheEntries {
         long lastUse = forgottenUse(key);
         while (sizeBytes() + sizeBytes > bytesMax) {
             var older = older();
-            if (older.oldestUse() > lastUse) {
+            if (older.weightedUse(time) > lastUse) {
                 noteForgotten(key, tick());
                 return false;
             }
             forgetOldest(older);
         }
         return true;
+    }
+
+    /// See [ScanCache#admitsSummary].
+    boolean admitsSummary(ScanCache.Key key, long sizeBytes) {
+        long lastUse = forgottenUse(key);
+        while (summaries.sizeBytes + sizeBytes > bytesMax / SUMMARY_PART) {
+            if (summaries.oldestUse() > lastUse) {
+                noteForgotten(key, tick());
+                return false;
+            }
+            forgetOldest(summaries);
+        }
+        return true;
+    }
+
+    void putSummary(ScanCache.Key key, ScanCache.Entry entry, long sizeBytes) {
+        if (find(key) == null) {
+            add(summaries, key, entry, sizeBytes);
+        }
     }
 
     private void add(Queue queue, ScanCache.Key key, ScanCache.Entry entry, long sizeBytes) {
@@ -171,7 +209,8 @@ final class CacheEntries {
     }
 
     private Queue older() {
-        return passing.oldestUse() <= kept.oldestUse() ? passing : kept;
+        var pages = passing.oldestUse() <= kept.oldestUse() ? passing : kept;
+        return pages.oldestUse() <= summaries.weightedUse(time) ? pages : summaries;
     }
 
     private boolean comesBackLate(ScanCache.Key key) {

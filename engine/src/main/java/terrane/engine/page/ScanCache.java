@@ -84,6 +84,28 @@ public final class ScanCache {
         }
     }
 
+    /// Asks before a *summary* is made: a small entry that stands for a large one. Summaries take
+    /// up to half of the cache, and beyond that the place of those that were not used since this
+    /// one was last refused.
+    public boolean admitsSummary(Key key, long sizeBytes) {
+        lock.lock();
+        try {
+            return entries.admitsSummary(key, sizeBytes + OVERHEAD_BYTES);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// After [#admitsSummary].
+    public void putSummary(Key key, Entry entry) {
+        lock.lock();
+        try {
+            entries.putSummary(key, entry, size(entry));
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /// Leaves out an entry that would replace more than half of what the cache can hold.
     public void putUnlessHuge(Key key, Entry entry) {
         if (size(entry) <= bytesMax / 2) {

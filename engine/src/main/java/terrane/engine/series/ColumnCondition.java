@@ -206,6 +206,11 @@ final class ColumnCondition {
                 : Arrays.stream(joined).anyMatch(keys -> range.overlaps(keys[0], keys[1]));
     }
 
+    /// Whether the filter of their page shows that none of some rows meets the condition.
+    boolean isRuledOut(FileTexts field, int from, int to) {
+        return field.ruleOut(ofText, from, to) != null;
+    }
+
     /// Whether [#find] is possible: the keys are those of a page.
     boolean canTestPages() {
         return switch (type.physical()) {

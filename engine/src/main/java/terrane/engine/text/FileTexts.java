@@ -42,6 +42,7 @@ public final class FileTexts implements AutoCloseable {
     private final ScanCache cache;
     private final Opener opener;
     private final StretchesOf stretchKind;
+    private final TextFilters filters;
 
     /// The rows of the page at hand.
     private int firstRow;
@@ -90,6 +91,7 @@ public final class FileTexts implements AutoCloseable {
         this.cache = cache;
         this.opener = opener;
         this.stretchKind = new StretchesOf(column.id());
+        this.filters = new TextFilters(name, column.id(), footer.rowCount(), cache);
     }
 
     /// Shares the page's arrays.
@@ -116,6 +118,19 @@ public final class FileTexts implements AutoCloseable {
             used.set((row - firstRow) / STRETCH_ROWS);
         }
         return textInPage(row);
+    }
+
+    /// Whether a test gives 0 for all texts in the page of some rows.
+    ///
+    /// @return the filter that shows it; null if the texts must be tested
+    public @Nullable TextFilter ruleOut(TextFunction test, int from, int to) {
+        var probe = test.probe();
+        if (probe == null) {
+            return null;
+        }
+        moveTo(from);
+        var filter = to <= endRow ? filters.find(probe.kind(), firstRow) : null;
+        return filter == null || filter.mayPass(probe) ? null : filter;
     }
 
     /// For a test of some rows of one page.
@@ -237,6 +252,7 @@ public final class FileTexts implements AutoCloseable {
     }
 
     private void leavePage() {
+        filters.leave(plain, firstRow, endRow);
         if (!isOwn) {
             return;
         }

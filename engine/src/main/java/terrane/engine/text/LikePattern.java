@@ -1,11 +1,14 @@
 package terrane.engine.text;
 
+import org.jspecify.annotations.Nullable;
+
 import terrane.engine.page.PlainTexts;
 
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.stream.IntStream;
 
 /// A pattern of `LIKE`, with the backslash as its escape. Gives 1 for a text that matches, else 0.
@@ -38,6 +41,8 @@ final class LikePattern implements TextFunction {
     /// Whether each text matches that has the literals in order.
     private final boolean isDecided;
 
+    private final TextFilter.@Nullable Probe probe;
+
     /// @param lowers whether texts are matched in lower case. Then the pattern must be ASCII
     LikePattern(byte[] text, boolean lowers) {
         this.pattern = parse(text);
@@ -46,9 +51,11 @@ final class LikePattern implements TextFunction {
                 lowers && Arrays.stream(pattern).anyMatch(LikePattern::hasRareCapital);
         int last = Math.max(0, pattern.length - 1);
         boolean hasSearch = Arrays.stream(pattern, 0, last).anyMatch(each -> each == ANY_TEXT);
-        this.literals = hasSearch ? literals(pattern, lowers) : new ByteSearch[0];
-        var certain = Arrays.stream(pattern).map(c -> hasRareCapital(c) ? ANY_CHARACTER : c);
-        this.needed = hasSearch && hasRareCapitals ? literals(certain.toArray(), lowers) : literals;
+        var all = literals(pattern);
+        var certain = hasRareCapitals ? literals(withoutRareCapitals(pattern)) : all;
+        this.literals = searches(hasSearch ? all : List.of(), lowers);
+        this.needed = searches(hasSearch ? certain : List.of(), lowers);
+        this.probe = TextFilter.Probe.ofLiterals(certain, all);
         this.isDecided =
                 hasSearch
                         && pattern[0] == ANY_TEXT
@@ -76,18 +83,33 @@ final class LikePattern implements TextFunction {
         return pattern.build().toArray();
     }
 
-    private static ByteSearch[] literals(int[] pattern, boolean lowers) {
-        var literals = new ArrayList<ByteSearch>();
+    private static int[] withoutRareCapitals(int[] pattern) {
+        return Arrays.stream(pattern).map(c -> hasRareCapital(c) ? ANY_CHARACTER : c).toArray();
+    }
+
+    private static ByteSearch[] searches(List<byte[]> literals, boolean lowers) {
+        return literals.stream()
+                .map(each -> new ByteSearch(each, lowers))
+                .toArray(ByteSearch[]::new);
+    }
+
+    private static List<byte[]> literals(int[] pattern) {
+        var literals = new ArrayList<byte[]>();
         var literal = new ByteArrayOutputStream();
         for (int i = 0; i <= pattern.length; i++) {
             if (i < pattern.length && pattern[i] >= 0) {
                 literal.write(pattern[i]);
             } else if (literal.size() > 0) {
-                literals.add(new ByteSearch(literal.toByteArray(), lowers));
+                literals.add(literal.toByteArray());
                 literal.reset();
             }
         }
-        return literals.toArray(ByteSearch[]::new);
+        return literals;
+    }
+
+    @Override
+    public TextFilter.@Nullable Probe probe() {
+        return probe;
     }
 
     @Override

@@ -1,5 +1,7 @@
 package terrane.engine.text;
 
+import org.jspecify.annotations.Nullable;
+
 import terrane.engine.page.PlainTexts;
 
 import java.util.Arrays;
@@ -25,6 +27,11 @@ public interface TextFunction extends ToLongFunction<byte[]> {
                 rows[i] = apply(page.bytes(), start, page.end(start));
             }
         }
+    }
+
+    /// Of a test that gives 0 for each text of a page whose filter fails it; else null.
+    default TextFilter.@Nullable Probe probe() {
+        return null;
     }
 
     /// Gives a function that needs whole arrays a copy of each part.

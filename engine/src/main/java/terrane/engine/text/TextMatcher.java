@@ -1,5 +1,7 @@
 package terrane.engine.text;
 
+import org.jspecify.annotations.Nullable;
+
 import terrane.core.rows.Dictionary;
 import terrane.core.scan.RowExpr;
 import terrane.core.scan.Words;
@@ -24,9 +26,12 @@ public final class TextMatcher {
         if (test.relation() == RowExpr.TextRelation.EQUAL && !texts.isEmpty()) {
             var all = new Dictionary();
             texts.forEach(text -> all.code(text, 0, text.length));
-            return (bytes, from, to) -> all.find(bytes, from, to - from) >= 0 ? 1 : 0;
+            return new Equality(
+                    (bytes, from, to) -> all.find(bytes, from, to - from) >= 0 ? 1 : 0,
+                    TextFilter.Probe.ofValues(texts));
         }
-        return new AnyOf(texts.stream().map(text -> of(test.relation(), text)).toList());
+        var tests = texts.stream().map(text -> of(test.relation(), text)).toList();
+        return new AnyOf(tests, TextFilter.Probe.ofAny(tests));
     }
 
     /// The same for the value of a label.
@@ -38,7 +43,10 @@ public final class TextMatcher {
         int length = text.length;
         return switch (relation) {
             case EQUAL ->
-                    (bytes, from, to) -> Arrays.equals(bytes, from, to, text, 0, length) ? 1 : 0;
+                    new Equality(
+                            (bytes, from, to) ->
+                                    Arrays.equals(bytes, from, to, text, 0, length) ? 1 : 0,
+                            TextFilter.Probe.ofValues(List.of(text)));
             case LESS ->
                     (bytes, from, to) ->
                             Arrays.compareUnsigned(bytes, from, to, text, 0, length) < 0 ? 1 : 0;
@@ -51,7 +59,16 @@ public final class TextMatcher {
         };
     }
 
-    private record AnyOf(List<TextFunction> tests) implements TextFunction {
+    private record Equality(TextFunction test, TextFilter.@Nullable Probe probe)
+            implements TextFunction {
+        @Override
+        public long apply(byte[] bytes, int from, int to) {
+            return test.apply(bytes, from, to);
+        }
+    }
+
+    private record AnyOf(List<TextFunction> tests, TextFilter.@Nullable Probe probe)
+            implements TextFunction {
         @Override
         public long apply(byte[] bytes, int from, int to) {
             for (var test : tests) {
@@ -82,11 +99,18 @@ public final class TextMatcher {
     private static final class HasTerm implements TextFunction {
         private final ByteSearch search;
         private final TextFunction exact;
+        private final TextFilter.@Nullable Probe probe;
 
         /// @param term not empty
         HasTerm(byte[] term) {
             this.search = new ByteSearch(term, /* lowers= */ false);
             this.exact = TextFunction.of(text -> Words.hasTerm(text, term) ? 1 : 0);
+            this.probe = TextFilter.Probe.ofLiterals(List.of(term), List.of(term));
+        }
+
+        @Override
+        public TextFilter.@Nullable Probe probe() {
+            return probe;
         }
 
         @Override

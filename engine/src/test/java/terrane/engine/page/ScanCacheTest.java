@@ -66,6 +66,45 @@ class ScanCacheTest {
         assertThat(scan("dashboard", 90)).isZero();
     }
 
+    /// Returns how many of the summaries were there.
+    private int summarize(String file, int pages) {
+        int found = 0;
+        for (int page = 0; page < pages; page++) {
+            var key = new ScanCache.Key(file, "summary", page);
+            if (cache.find(key) != null) {
+                found++;
+            } else if (cache.admitsSummary(key, PAGE_BYTES / 10)) {
+                cache.putSummary(key, new Page(PAGE_BYTES / 10));
+            }
+        }
+        return found;
+    }
+
+    @Test
+    void summariesOutlastSomeScansOfMoreThanFitsButNotMany() {
+        summarize("logs", 200);
+        for (int i = 0; i < 3; i++) {
+            search("logs", 200);
+            scan("other", 150);
+        }
+        assertThat(summarize("logs", 200)).isEqualTo(200);
+        for (int i = 0; i < 40; i++) {
+            scan("other " + i, 150);
+        }
+        assertThat(summarize("logs", 200)).isZero();
+    }
+
+    @Test
+    void summariesTakeHalfOfTheCacheAndKeepThoseThatAreUsed() {
+        summarize("old", 1_000);
+        assertThat(cache.sizeBytes()).isBetween(49 * PAGE_BYTES, cache.bytesMax() / 2);
+        summarize("logs", 1_000);
+        summarize("logs", 1_000);
+        for (int i = 0; i < 3; i++) {
+            assertThat(summarize("logs", 1_000)).isBetween(470, 500);
+        }
+    }
+
     @Test
     void aRepeatedSearchReplacesUnusedPages() {
         scan("old", 100);

@@ -16,10 +16,10 @@ public record DeviceBench(Address frontend, Clock clock, int rows) {
     private static final int SITES = 10;
     private static final int MODELS = 997;
 
-    private static final String COLUMNS =
+    private static final String DEFINITION =
             """
-            device STRING, model STRING, site STRING, ts TIMESTAMP TIME INDEX, v DOUBLE,
-            PRIMARY KEY (device, model, site)
+            (device STRING, model STRING, site STRING, ts TIMESTAMP TIME INDEX, v DOUBLE,
+            PRIMARY KEY (device, model, site))
             """;
 
     private static final List<Map.Entry<String, String>> QUERIES =
@@ -47,7 +47,7 @@ public record DeviceBench(Address frontend, Clock clock, int rows) {
     /// @return the milliseconds of each step; of queries the median
     public SequencedMap<String, Double> run(String table, int devices) throws InterruptedException {
         return new TableBench(frontend, clock, table, QUERIES)
-                .run(COLUMNS, rows, REQUEST_ROWS, (from, to) -> lines(table, devices, from, to));
+                .run(DEFINITION, rows, REQUEST_ROWS, (from, to) -> lines(table, devices, from, to));
     }
 
     private static byte[] lines(String table, int devices, int from, int to) {

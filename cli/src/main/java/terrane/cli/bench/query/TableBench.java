@@ -14,29 +14,42 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
+import java.util.function.IntFunction;
+import java.util.stream.Stream;
 
 /// Fills a table over one connection, and times queries before and after a flush.
 ///
 /// @param table is replaced
 /// @param queries by their names, with `%s` for the table
+/// @param constants for the number of a run, what stands for `%2$s` and so on
 record TableBench(
-        Address frontend, Clock clock, String table, List<Map.Entry<String, String>> queries) {
+        Address frontend,
+        Clock clock,
+        String table,
+        List<Map.Entry<String, String>> queries,
+        IntFunction<List<String>> constants) {
     static final long FIRST_MILLIS = 1_767_225_600_000L;
 
-    private static final int RUNS = 5;
+    static final int RUNS = 5;
+
+    TableBench(
+            Address frontend, Clock clock, String table, List<Map.Entry<String, String>> queries) {
+        this(frontend, clock, table, queries, _ -> List.of());
+    }
 
     /// Some rows as line protocol.
     interface RowLines {
         byte[] of(int from, int to);
     }
 
+    /// @param definition what follows the name in `CREATE TABLE`
     /// @return the milliseconds of each step; of queries the median
-    SequencedMap<String, Double> run(String columns, int rows, int requestRows, RowLines source)
+    SequencedMap<String, Double> run(String definition, int rows, int requestRows, RowLines source)
             throws InterruptedException {
         var millis = new LinkedHashMap<String, Double>();
         try (var sql = new SqlClient(frontend)) {
             sql.run("DROP TABLE IF EXISTS " + table + " NOW", "public");
-            sql.run("CREATE TABLE %s (%s)".formatted(table, columns), "public");
+            sql.run("CREATE TABLE %s %s".formatted(table, definition), "public");
             System.err.printf("  writing %,d rows%n", rows);
             millis.put("write", write(rows, requestRows, source) / 1e6);
             ask("", millis);
@@ -80,8 +93,10 @@ record TableBench(
                 System.err.println("  " + query.getKey() + suffix);
                 var nanos = new ArrayList<Long>();
                 for (int run = 0; run < RUNS; run++) {
+                    var values = Stream.concat(Stream.of(table), constants.apply(run).stream());
+                    String text = query.getValue().formatted(values.toArray());
                     long began = clock.nanos();
-                    client.run(query.getValue().formatted(table));
+                    client.run(text);
                     nanos.add(clock.nanos() - began);
                 }
                 millis.put(query.getKey() + suffix, LatencySummary.of(nanos).p50());

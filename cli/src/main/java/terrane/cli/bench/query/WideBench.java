@@ -33,7 +33,7 @@ public record WideBench(Address frontend, Clock clock, int rows, int values) {
                         .collect(Collectors.joining());
         return new TableBench(frontend, clock, table, QUERIES)
                 .run(
-                        "device STRING PRIMARY KEY, ts TIMESTAMP TIME INDEX" + columns,
+                        "(device STRING PRIMARY KEY, ts TIMESTAMP TIME INDEX" + columns + ")",
                         rows,
                         REQUEST_VALUES / values,
                         (from, to) -> lines(table, fields, from, to));
