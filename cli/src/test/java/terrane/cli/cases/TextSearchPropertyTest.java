@@ -63,19 +63,22 @@ class TextSearchPropertyTest {
     }
 
     /// Each host has pages of its own and one word, so the filters of most pages rule a search out.
-    @Test
-    void filtersOfPagesChangeNoResult(CaseCluster cluster)
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void filtersOfPagesChangeNoResult(boolean isFlushed, CaseCluster cluster)
             throws IOException, InterruptedException {
-        try (var session = cluster.open("text_filters")) {
+        try (var session = cluster.open("text_filters_" + isFlushed)) {
             session.execute(
                     """
                     CREATE TABLE t (host INT PRIMARY KEY, ts TIMESTAMP TIME INDEX, line STRING);
                     INSERT INTO t SELECT i %% %d, make_timestamp(i * 1000), if(i %% 101 = 0, NULL,
                     if(i %% 7 = 0, '', i || repeat('-', 900) || ' ') || ['%s'][i %% %1$d + 1])
-                    FROM range(6000) r(i);
-                    ADMIN flush_table('t')
+                    FROM range(6000) r(i)
                     """
                             .formatted(WORDS.size(), String.join("', '", WORDS)));
+            if (isFlushed) {
+                session.execute("ADMIN flush_table('t')");
+            }
             for (int round = 0; round < Dice.rounds(QUERIES); round++) {
                 String query =
                         dice.pick(

@@ -48,13 +48,15 @@ final class ColumnLoader implements CompiledExpr.Step {
 
     private RowVector load(RowBlock block) throws IOException {
         int count = block.count();
+        var filter =
+                SourcePages.ruleOut(
+                        block.run(), place, inPlace, block.from(), block.from() + count);
+        if (filter != null) {
+            return zeros(filter, block.run().firstRow() + block.from(), count);
+        }
         var texts = isText ? SourcePages.texts(block.run(), place) : null;
         if (texts != null) {
             int first = block.run().firstRow() + block.from();
-            var filter = texts.ruleOut(inPlace, first, first + count);
-            if (filter != null) {
-                return zeros(filter, first, count);
-            }
             var plain = texts.inPlace(first, first + count);
             return plain == null
                     ? copy(texts.read(first, first + count), 0, block)

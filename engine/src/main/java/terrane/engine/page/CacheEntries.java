@@ -25,6 +25,11 @@ final class CacheEntries {
     /// want of one would replace so many others.
     private static final int SUMMARY_WORTH = 16;
 
+    /// From this share of their part on, a new summary may replace another one.
+    private static final double FULL_SHARE = 0.95;
+
+    private static final ScanCache.Entry MARK = () -> 0;
+
     /// Keys that share a slot push each other out, and count as new then.
     private static final int FORGOTTEN_SLOTS_MIN = 1 << 15;
 
@@ -173,23 +178,33 @@ final class CacheEntries {
         return true;
     }
 
-    /// See [ScanCache#admitsSummary].
-    boolean admitsSummary(ScanCache.Key key, long sizeBytes) {
-        long lastUse = forgottenUse(key);
-        while (summaries.sizeBytes + sizeBytes > bytesMax / SUMMARY_PART) {
-            if (summaries.oldestUse() > lastUse) {
-                noteForgotten(key, tick());
-                return false;
-            }
-            forgetOldest(summaries);
+    /// See [ScanCache#admitsSummary]. A refusal leaves a mark in the summary's place, because those
+    /// of forgotten keys push each other out.
+    boolean admitsSummary(ScanCache.Key key, long markBytes) {
+        var mark = entries.get(key);
+        boolean isAdmitted =
+                mark != null
+                        && (summaries.sizeBytes <= summaryBytesMax() * FULL_SHARE
+                                || summaries.oldestUse() < mark.added);
+        if (!isAdmitted) {
+            putSummary(key, MARK, markBytes);
         }
-        return true;
+        return isAdmitted;
     }
 
     void putSummary(ScanCache.Key key, ScanCache.Entry entry, long sizeBytes) {
-        if (find(key) == null) {
-            add(summaries, key, entry, sizeBytes);
+        var replaced = entries.remove(key);
+        if (replaced != null) {
+            replaced.queue.remove(replaced);
         }
+        while (summaries.sizeBytes > 0 && summaries.sizeBytes + sizeBytes > summaryBytesMax()) {
+            forgetOldest(summaries);
+        }
+        add(summaries, key, entry, sizeBytes);
+    }
+
+    private long summaryBytesMax() {
+        return bytesMax / SUMMARY_PART;
     }
 
     private void add(Queue queue, ScanCache.Key key, ScanCache.Entry entry, long sizeBytes) {

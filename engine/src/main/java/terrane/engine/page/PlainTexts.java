@@ -2,6 +2,9 @@ package terrane.engine.page;
 
 import org.jspecify.annotations.Nullable;
 
+import terrane.core.rows.ColumnValues;
+
+import java.io.ByteArrayOutputStream;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -43,6 +46,24 @@ public final class PlainTexts {
         this.byteCount = page.byteCount;
         this.hasNulls = page.hasNulls;
         this.starts = page.starts;
+    }
+
+    /// A page with a copy of some texts.
+    public static PlainTexts of(int firstRow, ColumnValues.Bytes texts) {
+        var bytes = new ByteArrayOutputStream();
+        byte[] length = new byte[Integer.BYTES];
+        int rows = texts.codes().length;
+        for (int row = 0; row < rows; row++) {
+            if (!texts.isNull(row)) {
+                byte[] text = texts.dictionary()[texts.codes()[row]];
+                LENGTH.set(length, 0, text.length);
+                bytes.writeBytes(length);
+                bytes.writeBytes(text);
+            }
+        }
+        long[] validity = texts.validity().orElse(null);
+        return new PlainTexts(
+                firstRow, firstRow + rows, validity, bytes.toByteArray(), 0, bytes.size());
     }
 
     private void findStarts(int from, int end, long @Nullable [] validity) {

@@ -84,13 +84,13 @@ public final class ScanCache {
         }
     }
 
-    /// Asks before a *summary* is made: a small entry that stands for a large one. Summaries take
-    /// up to half of the cache, and beyond that the place of those that were not used since this
-    /// one was last refused.
-    public boolean admitsSummary(Key key, long sizeBytes) {
+    /// Asks before a *summary* is made: a small entry that stands for a large one. The first answer
+    /// for a key is no. Summaries take up to half of the cache, and then the place of those that
+    /// were not used since this one was last refused.
+    public boolean admitsSummary(Key key) {
         lock.lock();
         try {
-            return entries.admitsSummary(key, sizeBytes + OVERHEAD_BYTES);
+            return entries.admitsSummary(key, OVERHEAD_BYTES);
         } finally {
             lock.unlock();
         }

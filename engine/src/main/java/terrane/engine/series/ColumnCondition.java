@@ -207,8 +207,8 @@ final class ColumnCondition {
     }
 
     /// Whether the filter of their page shows that none of some rows meets the condition.
-    boolean isRuledOut(FileTexts field, int from, int to) {
-        return field.ruleOut(ofText, from, to) != null;
+    boolean isRuledOut(SeriesRun run, int place, int from, int to) throws IOException {
+        return SourcePages.ruleOut(run, place, ofText, from, to) != null;
     }
 
     /// Whether [#find] is possible: the keys are those of a page.

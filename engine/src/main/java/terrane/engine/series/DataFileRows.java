@@ -21,6 +21,7 @@ import terrane.engine.parquet.RangeReader;
 import terrane.engine.series.DataFileIndexCache.DataFileIndex;
 import terrane.engine.statistics.RowGroup;
 import terrane.engine.text.FileTexts;
+import terrane.engine.text.TextFilter;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -248,6 +249,11 @@ public final class DataFileRows implements SortedSource {
     @Override
     public ColumnValues.Bytes texts(Column column, int from, int to) throws IOException {
         return fileTexts(column).read(from, to);
+    }
+
+    @Override
+    public @Nullable TextFilter ruleOut(Column column, TextFilter.Probe probe, int from, int to) {
+        return fileTexts(column).ruleOut(probe, from, to);
     }
 
     @Override

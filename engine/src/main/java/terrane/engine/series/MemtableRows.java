@@ -17,6 +17,8 @@ import terrane.engine.page.SparseTexts;
 import terrane.engine.page.TextPage;
 import terrane.engine.page.TimePage;
 import terrane.engine.page.ValuePage;
+import terrane.engine.text.BlockTexts;
+import terrane.engine.text.TextFilter;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -46,6 +48,9 @@ public final class MemtableRows implements SortedSource {
 
     /// By column. The cache may have no room for all that a scan reads.
     private final Map<Integer, ScanCache.Entry> columns = new HashMap<>();
+
+    /// By column.
+    private final Map<Integer, BlockTexts> searched = new HashMap<>();
 
     /// @param selection null for all series
     MemtableRows(
@@ -238,6 +243,17 @@ public final class MemtableRows implements SortedSource {
     }
 
     @Override
+    public @Nullable TextFilter ruleOut(Column column, TextFilter.Probe probe, int from, int to) {
+        int id = column.id();
+        if (!(column(id) instanceof LongTexts) || to > textsEnd(id, from)) {
+            return null;
+        }
+        BlockTexts.Reader reader = (first, end) -> texts(column, first, end);
+        return searched.computeIfAbsent(id, _ -> new BlockTexts(key(id), id, cache, reader))
+                .ruleOut(probe, textsStart(id, from), textsEnd(id, from));
+    }
+
+    @Override
     public ColumnValues.Bytes texts(Column column, int from, int to) {
         var all = column(column.id());
         if (all instanceof LongTexts found) {
@@ -312,5 +328,7 @@ public final class MemtableRows implements SortedSource {
     }
 
     @Override
-    public void close() {}
+    public void close() {
+        searched.values().forEach(BlockTexts::close);
+    }
 }

@@ -134,20 +134,17 @@ public final class RowConditions {
 
     private int narrowSelected(ColumnCondition condition, SeriesRun run, int place, int count)
             throws IOException {
-        var texts = SourcePages.texts(run, place);
-        if (texts == null) {
-            return condition.narrow(run.values(place), selected, count);
-        }
-        int first = run.firstRow();
-        int from = first + selected[0];
-        int to = first + selected[count - 1] + 1;
-        if (condition.isRuledOut(texts, from, to)) {
+        int from = selected[0];
+        int to = selected[count - 1] + 1;
+        if (condition.isRuledOut(run, place, from, to)) {
             return 0;
         }
-        if (count <= FileTexts.FEW_ROWS) {
+        var texts = SourcePages.texts(run, place);
+        int first = run.firstRow();
+        if (texts != null && count <= FileTexts.FEW_ROWS) {
             return condition.narrow(texts, first, selected, count);
         }
-        var plain = texts.inPlace(from, to);
+        var plain = texts == null ? null : texts.inPlace(first + from, first + to);
         return plain == null
                 ? condition.narrow(run.values(place), selected, count)
                 : condition.narrow(plain, first, selected, count);

@@ -10,6 +10,7 @@ import terrane.engine.page.ScanCache;
 import terrane.engine.page.TimePage;
 import terrane.engine.statistics.RowGroup;
 import terrane.engine.text.FileTexts;
+import terrane.engine.text.TextFilter;
 
 import java.io.Closeable;
 import java.io.IOException;
@@ -58,6 +59,13 @@ public interface SortedSource extends PagedRows, Closeable {
     ///
     /// @param column as for [#texts]
     default @Nullable FileTexts fileTexts(Column column) {
+        return null;
+    }
+
+    /// See [FileTexts#ruleOut].
+    ///
+    /// @param column as for [#texts]
+    default @Nullable TextFilter ruleOut(Column column, TextFilter.Probe probe, int from, int to) {
         return null;
     }
 

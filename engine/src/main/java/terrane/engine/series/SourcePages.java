@@ -9,6 +9,8 @@ import terrane.engine.memtable.SeriesTable;
 import terrane.engine.page.TimePage;
 import terrane.engine.page.ValuePage;
 import terrane.engine.text.FileTexts;
+import terrane.engine.text.TextFilter;
+import terrane.engine.text.TextFunction;
 
 import java.io.IOException;
 import java.util.List;
@@ -39,6 +41,22 @@ public final class SourcePages {
     public static @Nullable FileTexts texts(SeriesRun run, int place) throws IOException {
         var pages = run.pages();
         return pages == null ? null : pages.texts(place);
+    }
+
+    /// Whether a test gives 0 for all texts in some rows of a run.
+    ///
+    /// @return the filter that shows it; null if the texts must be tested
+    public static @Nullable TextFilter ruleOut(
+            SeriesRun run, int place, TextFunction test, int from, int to) throws IOException {
+        var probe = test.probe();
+        var pages = probe == null ? null : run.pages();
+        if (probe == null || pages == null) {
+            return null;
+        }
+        var column = pages.columns.get(place);
+        return pages.source.hasColumn(column.id())
+                ? pages.source.ruleOut(column, probe, run.firstRow() + from, run.firstRow() + to)
+                : null;
     }
 
     private @Nullable FileTexts texts(int place) throws IOException {

@@ -91,7 +91,7 @@ public final class FileTexts implements AutoCloseable {
         this.cache = cache;
         this.opener = opener;
         this.stretchKind = new StretchesOf(column.id());
-        this.filters = new TextFilters(name, column.id(), footer.rowCount(), cache);
+        this.filters = new TextFilters(name, column.id(), cache);
     }
 
     /// Shares the page's arrays.
@@ -120,17 +120,12 @@ public final class FileTexts implements AutoCloseable {
         return textInPage(row);
     }
 
-    /// Whether a test gives 0 for all texts in the page of some rows.
+    /// Whether no text in the page of some rows can pass a probe.
     ///
     /// @return the filter that shows it; null if the texts must be tested
-    public @Nullable TextFilter ruleOut(TextFunction test, int from, int to) {
-        var probe = test.probe();
-        if (probe == null) {
-            return null;
-        }
+    public @Nullable TextFilter ruleOut(TextFilter.Probe probe, int from, int to) {
         moveTo(from);
-        var filter = to <= endRow ? filters.find(probe.kind(), firstRow) : null;
-        return filter == null || filter.mayPass(probe) ? null : filter;
+        return to <= endRow ? filters.ruleOut(probe, firstRow) : null;
     }
 
     /// For a test of some rows of one page.
@@ -252,7 +247,8 @@ public final class FileTexts implements AutoCloseable {
     }
 
     private void leavePage() {
-        filters.leave(plain, firstRow, endRow);
+        var page = plain;
+        filters.leave(page == null ? null : () -> page, firstRow, endRow);
         if (!isOwn) {
             return;
         }

@@ -131,11 +131,6 @@ public final class TextFilter implements ScanCache.Entry {
         return Integer.highestOneBit(Math.clamp(wanted + wanted / 2, Long.SIZE, BITS_MAX));
     }
 
-    /// About what the filter of a page will take.
-    static long sizeBytes(Kind kind, PlainTexts page, int rows) {
-        return bitCount(kind, page, rows) / Byte.SIZE;
-    }
-
     private static int shift(int bitCount) {
         return Integer.numberOfLeadingZeros(bitCount - 1);
     }

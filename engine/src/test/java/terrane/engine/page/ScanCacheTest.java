@@ -71,9 +71,9 @@ class ScanCacheTest {
         int found = 0;
         for (int page = 0; page < pages; page++) {
             var key = new ScanCache.Key(file, "summary", page);
-            if (cache.find(key) != null) {
+            if (cache.find(key) instanceof Page) {
                 found++;
-            } else if (cache.admitsSummary(key, PAGE_BYTES / 10)) {
+            } else if (cache.admitsSummary(key)) {
                 cache.putSummary(key, new Page(PAGE_BYTES / 10));
             }
         }
@@ -83,6 +83,7 @@ class ScanCacheTest {
     @Test
     void summariesOutlastSomeScansOfMoreThanFitsButNotMany() {
         summarize("logs", 200);
+        assertThat(summarize("logs", 200)).isZero();
         for (int i = 0; i < 3; i++) {
             search("logs", 200);
             scan("other", 150);
@@ -97,11 +98,12 @@ class ScanCacheTest {
     @Test
     void summariesTakeHalfOfTheCacheAndKeepThoseThatAreUsed() {
         summarize("old", 1_000);
-        assertThat(cache.sizeBytes()).isBetween(49 * PAGE_BYTES, cache.bytesMax() / 2);
+        summarize("old", 1_000);
+        assertThat(cache.sizeBytes()).isBetween(47 * PAGE_BYTES, cache.bytesMax() / 2);
         summarize("logs", 1_000);
         summarize("logs", 1_000);
         for (int i = 0; i < 3; i++) {
-            assertThat(summarize("logs", 1_000)).isBetween(470, 500);
+            assertThat(summarize("logs", 1_000)).isBetween(450, 500);
         }
     }
 

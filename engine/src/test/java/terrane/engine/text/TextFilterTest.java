@@ -91,7 +91,7 @@ class TextFilterTest {
                 var field = new FileTexts("file", reader.footer(), LINE, cache, () -> reader)) {
             for (int from = 0; from < ROWS; from = reader.footer().pageEnd(LINE.id(), from)) {
                 int to = reader.footer().pageEnd(LINE.id(), from);
-                if (field.ruleOut(test, from, to) == null) {
+                if (test.probe() == null || field.ruleOut(test.probe(), from, to) == null) {
                     pagesRead++;
                     var page = field.read(from, to);
                     for (int i = 0; i < to - from; i++) {
