@@ -7,6 +7,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.List;
 
@@ -62,6 +64,9 @@ class SortedWindowPropertyTest {
             median(v) OVER (@)
             count_if(n > 1) OVER (@ GROUPS CURRENT ROW)
             bool_and(v > 2) OVER (@ RANGE CURRENT ROW)
+            count(DISTINCT z) OVER (@)
+            count(DISTINCT msg) FILTER (v > 5) OVER (@ GROUPS BETWEEN 1 PRECEDING AND \
+              UNBOUNDED FOLLOWING)
             """
                     .lines()
                     .toList();
@@ -88,10 +93,24 @@ class SortedWindowPropertyTest {
             regr_slope(v, n) OVER (@ ROWS BETWEEN 2 PRECEDING AND 2 FOLLOWING)
             regr_intercept(v, n) OVER (@ ROWS 3 PRECEDING)
             regr_r2(v, n) OVER (@ ROWS 3 PRECEDING)
+            count(DISTINCT n) OVER (@ ROWS 4 PRECEDING)
+            count(DISTINCT site) FILTER (n > 0) OVER (@ ROWS BETWEEN 3 PRECEDING AND 2 FOLLOWING)
             """
                     .formatted(STATE)
                     .lines()
                     .toList();
+
+    /// `#` is a decimal, and `@` a decimal or a time.
+    private static final List<String> TYPED =
+            List.of(
+                    "sum(#)",
+                    "sum(#) FILTER (v > 9)",
+                    "avg(#)",
+                    "min(@)",
+                    "max(@)",
+                    "lag(@)",
+                    "last_value(@ IGNORE NULLS)",
+                    "any_value(@)");
 
     /// Each has more than 32,768 groups of few rows in a region. `$` is the table with a condition.
     private static final List<String> SMALL_GROUPS =
@@ -235,6 +254,74 @@ class SortedWindowPropertyTest {
                                     dice.pick("true", "part = 1", "ts > '1970-01-01T09:20:00Z'")),
                     100);
         }
+    }
+
+    @Test
+    void distinctValuesOfFramesAreDuckDbs() throws Exception {
+        fill("visits", 3, 12, 300);
+        for (int step = 0; step < Dice.rounds(30); step++) {
+            boolean isByRows = dice.below(2) == 0;
+            int first = dice.below(12) - 9;
+            String frame =
+                    "ts%s BETWEEN %s AND %s"
+                            .formatted(
+                                    dice.pick("", " DESC") + (isByRows ? ", part ROWS" : " RANGE"),
+                                    dice.below(6) == 0
+                                            ? "UNBOUNDED PRECEDING"
+                                            : bound(first, isByRows),
+                                    dice.below(6) == 0
+                                            ? "UNBOUNDED FOLLOWING"
+                                            : bound(first + dice.below(9), isByRows));
+            checkSmall(
+                    """
+                    SELECT dev, sum(a), sum(a * (epoch(ts)::BIGINT %% 13 + part + 20))
+                    FROM (SELECT *, count(DISTINCT %s) %s OVER (PARTITION BY dev%s ORDER BY %s) a
+                    FROM visits WHERE %s) GROUP BY dev
+                    """
+                            .formatted(
+                                    dice.pick("n", "z", "msg", "site", "floor(v / 5)", "v > 9"),
+                                    dice.pick("", "", "FILTER (v < 17)"),
+                                    dice.pick("", "", ", n", ", ts::DATE"),
+                                    frame,
+                                    condition()),
+                    100);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 3, 9})
+    void decimalsAndComputedTimesKeepTheirTypes(int digits) throws Exception {
+        String table = "prices_" + digits;
+        fill(table, digits, 12, 100);
+        session.execute("ALTER TABLE %s ADD COLUMN p DECIMAL(9, 2)".formatted(table));
+        session.execute(
+                "INSERT INTO %1$s SELECT * REPLACE (v * n AS p) FROM %1$s WHERE part = 0"
+                        .formatted(table));
+        for (String call : TYPED) {
+            String value =
+                    call.contains("#")
+                            ? dice.pick("p", "n * 0.5", "p * n + 0.001")
+                            : dice.pick(
+                                    "p * 1.5",
+                                    "CASE WHEN v > 20 THEN ts END",
+                                    "ts::DATE",
+                                    "ts + INTERVAL 1 HOUR");
+            checkSmall(
+                    """
+                    SELECT dev, ts, part, a FROM (SELECT *, %s OVER (PARTITION BY dev
+                    ORDER BY ts%s, part ROWS 5 PRECEDING) a FROM %s) WHERE n = 1
+                    """
+                            .formatted(
+                                    call.replaceAll("[#@]", value), dice.pick("", " DESC"), table),
+                    400);
+        }
+    }
+
+    /// The times of a series lie 700 s apart.
+    private static String bound(int steps, boolean isByRows) {
+        int count = Math.abs(steps);
+        return (isByRows ? count + "" : "INTERVAL %d SECOND".formatted(700 * count))
+                + (steps < 0 ? " PRECEDING" : " FOLLOWING");
     }
 
     private String window(int number) {

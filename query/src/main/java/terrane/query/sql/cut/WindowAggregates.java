@@ -7,6 +7,7 @@ import terrane.core.scan.PieceRequest.SortKey;
 import terrane.core.scan.RowExpr;
 import terrane.core.scan.RowExpr.Operation;
 import terrane.core.scan.Windows;
+import terrane.core.scan.Windows.Frame;
 import terrane.core.scan.Windows.Kind;
 import terrane.core.table.ColumnType;
 import terrane.query.plan.OtherQueryException;
@@ -43,6 +44,12 @@ final class WindowAggregates {
     /// Over the columns of the functions that it adds.
     String sql() {
         String signature = call.function() + ":" + call.arguments().size();
+        if (call.isDistinct()) {
+            unless(
+                    signature.equals("count:1") && scope.ability().maySort(),
+                    call.function() + " needs all rows");
+            return columns.typed(distinctCount());
+        }
         return call.is(Expr.Kind.WINDOW) ? columns.typed(aggregate(signature)) : ofGroup(signature);
     }
 
@@ -93,8 +100,7 @@ final class WindowAggregates {
                         new RowExpr.NullValue(builder.type(value).isReal()),
                         builder.build(value));
         var sorted = columns.sortedBy(List.of(new SortKey(key, isGreatest, false)));
-        return columns.typed(
-                sorted.column(Kind.FIRST_PRESENT, own, WindowCalls.ALL, columns.held(value)));
+        return columns.typed(sorted.valueOf(Kind.FIRST_PRESENT, own, WindowCalls.ALL, value));
     }
 
     private String extremeText() {
@@ -115,9 +121,10 @@ final class WindowAggregates {
                     reduced(Kind.COUNT, WindowCalls.ONE, false, ColumnType.INT64);
             case "count:1" -> count();
             case "sum:1" -> sum();
-            case "avg:1", "mean:1" -> "%s::DOUBLE / %s".formatted(sum(), count());
-            case "min:1" -> reduced(Kind.MIN, columns.held(call.argument(0)));
-            case "max:1" -> reduced(Kind.MAX, columns.held(call.argument(0)));
+            case "avg:1", "mean:1" -> average();
+            case "min:1" -> oneValue(Kind.MIN);
+            case "max:1" -> oneValue(Kind.MAX);
+            case "any_value:1" -> anyValue();
             case "bool_and:1" -> ofConditions(Kind.MIN, ColumnType.BOOLEAN);
             case "bool_or:1" -> ofConditions(Kind.MAX, ColumnType.BOOLEAN);
             case "count_if:1", "countif:1" -> ofConditions(Kind.SUM, ColumnType.INT64);
@@ -225,18 +232,105 @@ final class WindowAggregates {
     }
 
     private String count() {
+        return columns.column(Kind.COUNT, counted(), frames.written(), ColumnType.INT64);
+    }
+
+    /// Null in the rows that `count` of the argument leaves out.
+    private RowExpr counted() {
         var value = call.argument(0);
         var text = frames.relation().stored(value).filter(column -> column.type().isText());
         if (text.isPresent()) {
             var test = new RowExpr.TextTest(text.get().id(), RowExpr.TextRelation.EQUAL, List.of());
-            return reduced(Kind.COUNT, test, false, ColumnType.INT64);
+            return columns.filtered(test, false);
         }
-        return reduced(Kind.COUNT, ColumnType.INT64);
+        return columns.filtered(builder.build(value), builder.type(value).isReal());
+    }
+
+    /// The rows of one value form a *chain* as long as one frame can have each with the next. A
+    /// frame has the value once for each chain that begins up to its end and does not end before
+    /// it.
+    private String distinctCount() {
+        var frame = frames.ascending(frames.written());
+        unless(frame.first() <= frame.last(), "a frame is empty");
+        if (frame.first() == Long.MIN_VALUE) {
+            return countChainEnds(-1, frame, frame);
+        }
+        if (frame.last() == Long.MAX_VALUE) {
+            return countChainEnds(1, frame, frame);
+        }
+        var upToEnd = new Frame(frame.isByTime(), Long.MIN_VALUE, frame.last());
+        var before = new Frame(frame.isByTime(), Long.MIN_VALUE, frame.first() - 1);
+        return countChainEnds(-1, frame, upToEnd) + " - " + countChainEnds(1, frame, before);
+    }
+
+    /// @param side -1 for the first rows of chains, 1 for their last
+    /// @param frame of the call. Both frames are for ascending times
+    private String countChainEnds(int side, Frame frame, Frame among) {
+        var isLeftOut = Operation.IS_NULL.of(counted());
+        var value = PartitionKeys.value(call.argument(0), frames.relation(), builder);
+        var ofValue =
+                columns.within(
+                        columns.filter().isEmpty() ? List.of(value) : List.of(isLeftOut, value));
+        boolean isBounded = frame.first() != Long.MIN_VALUE && frame.last() != Long.MAX_VALUE;
+        var place = isBounded ? place(frame) : WindowCalls.ONE;
+        var next = new Frame(false, side, side);
+        var neighbour =
+                ofValue.stored(new Windows.Function(Kind.FIRST, place, next, ColumnType.INT64));
+        var isEnd = Operation.IS_NULL.of(neighbour);
+        if (isBounded) {
+            var width = new RowExpr.WholeValue(frame.last() - frame.first());
+            var gap = Operation.ABS.of(Operation.SUBTRACT.of(neighbour, place));
+            isEnd = Operation.OR.of(isEnd, Operation.LESS.of(width, gap));
+        }
+        var ends =
+                Operation.IF.of(
+                        Operation.AND.of(Operation.NOT.of(isLeftOut), isEnd),
+                        WindowCalls.ONE,
+                        new RowExpr.NullValue(false));
+        return columns.column(new Windows.Function(Kind.COUNT, ends, among, ColumnType.INT64));
+    }
+
+    /// Where a row stands, in what a frame counts.
+    private RowExpr place(Frame frame) {
+        if (frame.isByTime()) {
+            unless(frames.followsTime(), "count(DISTINCT) of groups of peers needs all rows");
+            return new RowExpr.Stored(frames.relation().scan().table().schema().timeIndex().id());
+        }
+        var upToRow = new Frame(false, Long.MIN_VALUE, 0);
+        return columns.stored(
+                new Windows.Function(Kind.COUNT, WindowCalls.ONE, upToRow, ColumnType.INT64));
     }
 
     private String sum() {
+        boolean isDecimal = builder.type(call.argument(0)).sql().isDecimal();
+        return isDecimal ? ScanType.of(builder.sqlType(call)).restored(heldSum()) : heldSum();
+    }
+
+    /// Of decimals without their point.
+    private String heldSum() {
         checkNumber();
-        return reduced(Kind.SUM, columns.held(call.argument(0)));
+        boolean isReal = builder.type(call.argument(0)).isReal();
+        var type = isReal ? ColumnType.FLOAT64 : ColumnType.INT64;
+        return reduced(Kind.SUM, builder.build(call.argument(0)), isReal, type);
+    }
+
+    private String average() {
+        int scale = builder.type(call.argument(0)).scale();
+        String sum = heldSum();
+        return scale == 0
+                ? "%s::DOUBLE / %s".formatted(sum, count())
+                : "%s::DOUBLE / (%s * 1e%d)".formatted(sum, count(), scale);
+    }
+
+    private String anyValue() {
+        unless(!call.isOrdered(), "any_value needs all rows in order");
+        return oneValue(frames.isDescending() ? Kind.LAST_PRESENT : Kind.FIRST_PRESENT);
+    }
+
+    private String oneValue(Kind kind) {
+        var value = call.argument(0);
+        var operand = columns.filtered(builder.build(value), builder.type(value).isReal());
+        return columns.valueOf(kind, operand, frames.written(), value);
     }
 
     private String ofConditions(Kind kind, ColumnType type) {
@@ -245,7 +339,7 @@ final class WindowAggregates {
 
     private void checkNumber() {
         var type = builder.type(call.argument(0));
-        unless(type.isReal() || type.sql().isInteger(), "a window adds " + type.sql().name());
+        unless(type.isNumber(), "a window adds " + type.sql().name());
     }
 
     /// @param less than the number of values, by which the squared deviations are divided
@@ -254,11 +348,6 @@ final class WindowAggregates {
         var real = builder.build(call.argument(0), ScanType.DOUBLE);
         return "%s / nullif(%s - %d, 0)"
                 .formatted(reduced(Kind.SPREAD, real, true, ColumnType.FLOAT64), count(), less);
-    }
-
-    private String reduced(Kind kind, ColumnType type) {
-        var value = call.argument(0);
-        return reduced(kind, builder.build(value), builder.type(value).isReal(), type);
     }
 
     private String reduced(Kind kind, RowExpr operand, boolean isReal, ColumnType type) {

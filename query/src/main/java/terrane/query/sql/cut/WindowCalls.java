@@ -72,7 +72,7 @@ final class WindowCalls {
     /// @throws OtherQueryException if the scan does not compute it
     Expr cut(Expr written, Expr resolved) {
         unless(
-                !resolved.isDistinct()
+                (!resolved.isDistinct() || resolved.is(Expr.Kind.WINDOW))
                         && !resolved.hasNamedArgument()
                         && Stream.of("arg_orders", "exclude_clause").noneMatch(resolved.node()::has)
                         && !relation.hasForeignName(resolved)
@@ -156,7 +156,9 @@ final class WindowCalls {
                 unless(!skipsNulls, name + " needs all rows");
                 return new WindowAggregates(this, call, frames, builder, scope).sql();
             }
-            unless(frames.isOrdered() && !call.node().has("filter_expr"), name + " needs all rows");
+            unless(
+                    frames.isOrdered() && !call.node().has("filter_expr") && !call.isDistinct(),
+                    name + " needs all rows");
             return switch (name) {
                 case "row_number" -> rowCount(UP_TO_ROW);
                 case "rank" -> rowCount(BEFORE_PEERS) + " + 1";
@@ -218,7 +220,7 @@ final class WindowCalls {
                             new RowExpr.WholeValue(number),
                             builder.build(value),
                             builder.type(value).isReal());
-            return column(Kind.FIRST_PRESENT, only, frame, held(value));
+            return valueOf(Kind.FIRST_PRESENT, only, frame, value);
         }
 
         /// An operand in the row with a number, and else null.
@@ -237,6 +239,12 @@ final class WindowCalls {
 
         Call sortedBy(List<SortKey> order) {
             return new Call(call, frames, order);
+        }
+
+        /// The same call with further keys.
+        Call within(List<RowExpr> more) {
+            return dividedBy(Stream.concat(keys.stream(), more.stream()).toList())
+            .new Call(call, frames, sorting.order());
         }
 
         String typed(String value) {
@@ -313,7 +321,7 @@ final class WindowCalls {
                 var rank = builder.comparable(value);
                 return choice.get().restored(column(kind, rank, frame, ColumnType.INT64));
             }
-            return typed(column(kind, builder.build(value), frame, held(value)));
+            return typed(valueOf(kind, builder.build(value), frame, value));
         }
 
         private Optional<Column> field(Expr value) {
@@ -321,19 +329,29 @@ final class WindowCalls {
                     .filter(column -> column.semantic() != Column.Semantic.TAG);
         }
 
-        /// The type of a column that holds the values of an expression.
-        ColumnType held(Expr value) {
+        /// As [#column], for a function that gives one of the values of an expression.
+        ///
+        /// @return SQL, which may still need the expression's type
+        String valueOf(Kind kind, RowExpr operand, Frame frame, Expr value) {
             var type = builder.type(value);
+            if (!type.sql().isDecimal()) {
+                return column(kind, operand, frame, held(type));
+            }
+            return relation.stored(value)
+                    .map(stored -> column(kind, operand, frame, stored.type()))
+                    .orElseGet(() -> type.restored(column(kind, operand, frame, ColumnType.INT64)));
+        }
+
+        /// The type of a column that holds such values.
+        private static ColumnType held(ScanType type) {
             if (type.isReal() || type.sql().isInteger()) {
                 return type.isReal() ? ColumnType.FLOAT64 : ColumnType.INT64;
             }
-            return type.equals(ScanType.BOOLEAN)
-                    ? ColumnType.BOOLEAN
-                    : relation.stored(value)
-                            .map(Column::type)
-                            .orElseThrow(() ->
-                                    new OtherQueryException(
-                                            "a window has the type " + type.sql().name()));
+            return ColumnType.plain().stream()
+                    .filter(each -> SqlType.of(each).equals(type.sql()))
+                    .findFirst()
+                    .orElseThrow(() ->
+                            new OtherQueryException("a window has the type " + type.sql().name()));
         }
     }
 }
