@@ -142,9 +142,17 @@ final class SeriesJson {
     }
 
     private static JsonBuffer time(JsonBuffer out, long millis) {
-        return millis % 1_000 == 0
-                ? out.number(millis / 1_000)
-                : out.raw(BigDecimal.valueOf(millis, 3).toString());
+        int rest = (int) (millis % 1_000);
+        if (rest <= 0) {
+            return rest == 0
+                    ? out.number(millis / 1_000)
+                    : out.raw(BigDecimal.valueOf(millis, 3).toString());
+        }
+        return out.number(millis / 1_000)
+                .raw('.')
+                .raw((char) ('0' + rest / 100))
+                .raw((char) ('0' + rest / 10 % 10))
+                .raw((char) ('0' + rest % 10));
     }
 
     static void point(JsonGenerator json, long millis, String value) {

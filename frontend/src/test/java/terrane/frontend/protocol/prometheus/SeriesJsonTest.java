@@ -29,8 +29,9 @@ class SeriesJsonTest {
         try (var json = JsonMapper.shared().createGenerator(out)) {
             var writer = new SeriesJson(json.writeStartArray());
             for (int count : new int[] {1, 50, 50, 30_000, 3}) {
+                long step = count == 50 ? 250 : 1;
                 long[] times =
-                        random.longs(count, -9_000, 9_000_000).map(time -> 250 * time).toArray();
+                        random.longs(count, -9_000, 90_000).map(time -> step * time).toArray();
                 for (int series = 0; series < 3; series++) {
                     double[] values = random.ints(count, 0, 7).mapToDouble(this::value).toArray();
                     Arrays.fill(values, 0, series * count / 4, SampleSink.ABSENT);
