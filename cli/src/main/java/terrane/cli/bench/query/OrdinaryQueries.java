@@ -155,6 +155,12 @@ public final class OrdinaryQueries {
             trends: SELECT hostname, max(slope) FROM (SELECT hostname, regr_slope(usage_user, \
               usage_system) OVER (PARTITION BY hostname ORDER BY greptime_timestamp ROWS 60 \
               PRECEDING) AS slope FROM %1$s) WHERE isfinite(slope) GROUP BY 1
+            moving-distinct: SELECT hostname, avg(n) FROM (SELECT hostname, count(DISTINCT \
+              usage_user) OVER (PARTITION BY hostname ORDER BY greptime_timestamp ROWS 60 \
+              PRECEDING) AS n FROM %1$s) GROUP BY 1
+            moving-decimals: SELECT hostname, max(a) FROM (SELECT hostname, avg(usage_user * 0.5) \
+              OVER (PARTITION BY hostname ORDER BY greptime_timestamp ROWS 60 PRECEDING) AS a \
+              FROM %1$s) GROUP BY 1
             last-values: SELECT hostname, (array_agg(usage_user ORDER BY greptime_timestamp \
               DESC))[1:3] FROM %1$s GROUP BY 1
             logarithms: SELECT region, exp(avg(ln(1 + usage_user * usage_idle))) FROM %1$s GROUP \
