@@ -4,11 +4,12 @@ import org.jspecify.annotations.Nullable;
 
 import terrane.core.rows.ColumnValues;
 
-import java.io.ByteArrayOutputStream;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.stream.IntStream;
 
 /// A page of texts without a dictionary, unpacked. They are read where they lie, because an array
 /// for each would cost more than the unpacking. Only a [#copy] outlasts the next page that the
@@ -50,20 +51,17 @@ public final class PlainTexts {
 
     /// A page with a copy of some texts.
     public static PlainTexts of(int firstRow, ColumnValues.Bytes texts) {
-        var bytes = new ByteArrayOutputStream();
-        byte[] length = new byte[Integer.BYTES];
         int rows = texts.codes().length;
-        for (int row = 0; row < rows; row++) {
-            if (!texts.isNull(row)) {
-                byte[] text = texts.dictionary()[texts.codes()[row]];
-                LENGTH.set(length, 0, text.length);
-                bytes.writeBytes(length);
-                bytes.writeBytes(text);
-            }
-        }
+        var present =
+                IntStream.range(0, rows)
+                        .filter(row -> !texts.isNull(row))
+                        .mapToObj(row -> texts.dictionary()[texts.codes()[row]])
+                        .toList();
+        int size = present.stream().mapToInt(text -> Integer.BYTES + text.length).sum();
+        var bytes = ByteBuffer.allocate(size).order(ByteOrder.LITTLE_ENDIAN);
+        present.forEach(text -> bytes.putInt(text.length).put(text));
         long[] validity = texts.validity().orElse(null);
-        return new PlainTexts(
-                firstRow, firstRow + rows, validity, bytes.toByteArray(), 0, bytes.size());
+        return new PlainTexts(firstRow, firstRow + rows, validity, bytes.array(), 0, size);
     }
 
     private void findStarts(int from, int end, long @Nullable [] validity) {
