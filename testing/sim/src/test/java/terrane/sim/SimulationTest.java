@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.logging.Level;
 import java.util.logging.Logger;
+import java.util.stream.LongStream;
 
 /// Runs many seeds. Each is a cluster of its own, with clients and faults. Some seeds run twice,
 /// because a run that cannot be repeated proves little.
@@ -108,10 +109,13 @@ class SimulationTest {
 
     @Test
     void requestsWithSeriesNumbersKeepTheSamePromises() {
-        for (long seed = FIRST; seed < FIRST + NUMBERED; seed++) {
-            var report = new SimulationRun(Scenarios.byNumber(seed), seed).execute();
-            assertThat(report.problems()).as(report.text()).isEmpty();
-        }
+        var bad =
+                LongStream.range(FIRST, FIRST + NUMBERED)
+                        .mapToObj(
+                                seed -> new SimulationRun(Scenarios.byNumber(seed), seed).execute())
+                        .filter(report -> !report.isGood())
+                        .map(report -> report.text());
+        assertThat(bad).as("replay with Scenarios.byNumber(N)").isEmpty();
     }
 
     @ParameterizedTest

@@ -1,6 +1,7 @@
 package terrane.sim.cluster;
 
 import terrane.core.catalog.Catalog;
+import terrane.core.table.TableName;
 import terrane.sim.world.RunFolder;
 import terrane.sim.world.World;
 
@@ -230,7 +231,18 @@ public final class SimulationRun {
     private boolean lacksNumberedRecord(SimCluster cluster) {
         var checker = cluster.invariantChecker();
         return (scenario.shape().isNumbering() && checker.dependentRecords() == 0)
-                || (scenario.name().contains(BY_NUMBER) && checker.numberedWrites() == 0);
+                || (scenario.name().contains(BY_NUMBER)
+                        && checker.numberedWrites() == 0
+                        && !isLogByBatch(cluster));
+    }
+
+    /// A first split that finds few series chooses such partitions, to which no frontend sends
+    /// numbers.
+    private static boolean isLogByBatch(SimCluster cluster) {
+        return cluster.catalog(catalog -> catalog.table(TableName.of(TestTables.LOG)))
+                .flatMap(found -> found)
+                .filter(found -> found.table().partitions().isByBatch())
+                .isPresent();
     }
 
     private boolean lacksFollowerRead(SimCluster cluster) {
