@@ -6,6 +6,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import terrane.core.rows.ColumnValues;
 import terrane.core.scan.RowExpr;
 import terrane.core.scan.RowExpr.TextRelation;
 import terrane.core.table.Column;
@@ -93,16 +94,18 @@ class TextFilterTest {
                 int to = reader.footer().pageEnd(LINE.id(), from);
                 if (test.probe() == null || field.ruleOut(test.probe(), from, to) == null) {
                     pagesRead++;
-                    var page = field.read(from, to);
-                    for (int i = 0; i < to - from; i++) {
-                        if (test.applyAsLong(page.dictionary()[page.codes()[i]]) == 1) {
-                            rows.add(from + i);
-                        }
-                    }
+                    rows.addAll(passing(test, field.read(from, to), from));
                 }
             }
         }
         return new Search(rows, pagesRead);
+    }
+
+    private static List<Integer> passing(TextFunction test, ColumnValues.Bytes page, int firstRow) {
+        return IntStream.range(0, page.codes().length)
+                .filter(i -> test.applyAsLong(page.dictionary()[page.codes()[i]]) == 1)
+                .mapToObj(i -> firstRow + i)
+                .toList();
     }
 
     private void makeFilters() throws IOException {
