@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /// The entries of a [ScanCache]. Forgets what was not used for the longest time, with one
 /// exception. A repeated scan of more than fits would then lose each page just before it needs it.
 /// So a page that was forgotten, and comes back later than all others have, only passes through a
-/// small part of the cache, and the rest stays. A *summary* spares the work of a much larger entry,
+/// small part of the cache, and the rest stays. A *filter* spares the work of a much larger entry,
 /// and so ages more slowly.
 ///
 /// Any thread may call [#find] at any time. All other calls must not overlap.
@@ -18,31 +18,24 @@ final class CacheEntries {
     /// The part of the cache that passing entries may take from the others.
     private static final int PASSING_PART = 16;
 
-    /// The part of the cache that summaries may have.
-    private static final int SUMMARY_PART = 2;
+    /// The part of the cache that filters may have.
+    private static final int FILTER_PART = 2;
 
-    /// How many times longer a summary stays unused. Otherwise each page that a scan unpacks for
+    /// How many times longer a filter stays unused. Otherwise each page that a scan unpacks for
     /// want of one would replace so many others.
-    private static final int SUMMARY_WORTH = 16;
+    private static final int FILTER_WORTH = 16;
 
-    /// From this share of their part on, a new summary may replace another one.
+    /// From this share of their part on, a new filter may replace another one.
     private static final double FULL_SHARE = 0.95;
 
     private static final ScanCache.Entry MARK = () -> 0;
-
-    /// Keys that share a slot push each other out, and count as new then.
-    private static final int FORGOTTEN_SLOTS_MIN = 1 << 15;
-
-    /// Of the cache, for each slot: a quarter of the smallest whole page.
-    private static final int SLOT_BYTES = 4 << 10;
 
     private final long bytesMax;
     private final Map<ScanCache.Key, Held> entries = new ConcurrentHashMap<>();
     private final Queue kept = new Queue(1);
     private final Queue passing = new Queue(1);
-    private final Queue summaries = new Queue(SUMMARY_WORTH);
-    private final int[] forgottenHashes;
-    private final long[] forgottenUses;
+    private final Queue filters = new Queue(FILTER_WORTH);
+    private final ForgottenKeys forgotten;
 
     /// Only a new or refused entry advances it, so that threads which find their entries write
     /// nothing that they share. All uses between two of these are equally old.
@@ -119,15 +112,11 @@ final class CacheEntries {
 
     CacheEntries(long bytesMax) {
         this.bytesMax = bytesMax;
-        int slots =
-                Integer.highestOneBit(
-                        Math.clamp(bytesMax / SLOT_BYTES, FORGOTTEN_SLOTS_MIN, 1 << 21));
-        this.forgottenHashes = new int[slots];
-        this.forgottenUses = new long[slots];
+        this.forgotten = new ForgottenKeys(bytesMax);
     }
 
     long sizeBytes() {
-        return kept.sizeBytes + passing.sizeBytes + summaries.sizeBytes;
+        return kept.sizeBytes + passing.sizeBytes + filters.sizeBytes;
     }
 
     ScanCache.@Nullable Entry find(ScanCache.Key key) {
@@ -166,11 +155,11 @@ final class CacheEntries {
         if (sizeBytes > bytesMax / PASSING_PART) {
             return false;
         }
-        long lastUse = forgottenUse(key);
+        long lastUse = forgotten.lastUse(key);
         while (sizeBytes() + sizeBytes > bytesMax) {
             var older = older();
             if (older.weightedUse(time) > lastUse) {
-                noteForgotten(key, tick());
+                forgotten.note(key, tick());
                 return false;
             }
             forgetOldest(older);
@@ -178,33 +167,33 @@ final class CacheEntries {
         return true;
     }
 
-    /// See [ScanCache#admitsSummary]. A refusal leaves a mark in the summary's place, because those
+    /// See [ScanCache#admitsFilter]. A refusal leaves a mark in the filter's place, because those
     /// of forgotten keys push each other out.
-    boolean admitsSummary(ScanCache.Key key, long markBytes) {
+    boolean admitsFilter(ScanCache.Key key, long markBytes) {
         var mark = entries.get(key);
         boolean isAdmitted =
                 mark != null
-                        && (summaries.sizeBytes <= summaryBytesMax() * FULL_SHARE
-                                || summaries.oldestUse() < mark.added);
+                        && (filters.sizeBytes <= filterBytesMax() * FULL_SHARE
+                                || filters.oldestUse() < mark.added);
         if (!isAdmitted) {
-            putSummary(key, MARK, markBytes);
+            putFilter(key, MARK, markBytes);
         }
         return isAdmitted;
     }
 
-    void putSummary(ScanCache.Key key, ScanCache.Entry entry, long sizeBytes) {
+    void putFilter(ScanCache.Key key, ScanCache.Entry entry, long sizeBytes) {
         var replaced = entries.remove(key);
         if (replaced != null) {
             replaced.queue.remove(replaced);
         }
-        while (summaries.sizeBytes > 0 && summaries.sizeBytes + sizeBytes > summaryBytesMax()) {
-            forgetOldest(summaries);
+        while (filters.sizeBytes > 0 && filters.sizeBytes + sizeBytes > filterBytesMax()) {
+            forgetOldest(filters);
         }
-        add(summaries, key, entry, sizeBytes);
+        add(filters, key, entry, sizeBytes);
     }
 
-    private long summaryBytesMax() {
-        return bytesMax / SUMMARY_PART;
+    private long filterBytesMax() {
+        return bytesMax / FILTER_PART;
     }
 
     private void add(Queue queue, ScanCache.Key key, ScanCache.Entry entry, long sizeBytes) {
@@ -225,11 +214,11 @@ final class CacheEntries {
 
     private Queue older() {
         var pages = passing.oldestUse() <= kept.oldestUse() ? passing : kept;
-        return pages.oldestUse() <= summaries.weightedUse(time) ? pages : summaries;
+        return pages.oldestUse() <= filters.weightedUse(time) ? pages : filters;
     }
 
     private boolean comesBackLate(ScanCache.Key key) {
-        long lastUse = forgottenUse(key);
+        long lastUse = forgotten.lastUse(key);
         return lastUse > 0 && kept.sizeBytes > 0 && lastUse < kept.oldestUse();
     }
 
@@ -237,22 +226,6 @@ final class CacheEntries {
         var oldest = queue.oldest();
         queue.remove(oldest);
         entries.remove(oldest.key);
-        noteForgotten(oldest.key, oldest.sortedUse);
-    }
-
-    private void noteForgotten(ScanCache.Key key, long lastUse) {
-        int hash = key.hashCode();
-        forgottenHashes[slot(hash)] = hash;
-        forgottenUses[slot(hash)] = lastUse;
-    }
-
-    /// The last use of an entry that is not here; 0 if that is not known.
-    private long forgottenUse(ScanCache.Key key) {
-        int hash = key.hashCode();
-        return forgottenHashes[slot(hash)] == hash ? forgottenUses[slot(hash)] : 0;
-    }
-
-    private int slot(int hash) {
-        return (hash * 0x9E37_79B9) >>> Integer.numberOfLeadingZeros(forgottenUses.length - 1);
+        forgotten.note(oldest.key, oldest.sortedUse);
     }
 }

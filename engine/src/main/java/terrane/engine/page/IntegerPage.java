@@ -32,77 +32,84 @@ public final class IntegerPage extends ValuePage {
     private final long[] longs;
     private final long[] bounds;
 
+    /// Of integers that lie too far apart for [Distances].
     IntegerPage(int firstRow, int endRow, long @Nullable [] validity, long[] values) {
         super(firstRow, endRow, validity);
         int rows = endRow - firstRow;
         this.bounds = new long[2 * Math.ceilDiv(rows, BOUND_ROWS)];
-        int[] distances = new int[BOUND_ROWS];
+        for (int i = 0; i < bounds.length; i += 2) {
+            int from = i / 2 * BOUND_ROWS;
+            findBounds(values, from, Math.min(rows, from + BOUND_ROWS), bounds, i);
+        }
+        this.base = 0;
+        this.bytes = new byte[0];
+        this.shorts = new short[0];
+        this.ints = new int[0];
+        this.longs = Arrays.copyOf(values, rows);
+        this.sumsOfBytes = new int[1];
+    }
+
+    IntegerPage(int firstRow, int endRow, long @Nullable [] validity, Distances distances) {
+        super(firstRow, endRow, validity);
+        int rows = endRow - firstRow;
+        this.bounds = new long[2 * Math.ceilDiv(rows, BOUND_ROWS)];
         long least = Long.MAX_VALUE;
         long most = Long.MIN_VALUE;
         for (int i = 0; i < bounds.length; i += 2) {
             int from = i / 2 * BOUND_ROWS;
-            findBounds(values, from, Math.min(rows, from + BOUND_ROWS), distances, bounds, i);
+            findBounds(distances, from, Math.min(rows, from + BOUND_ROWS), bounds, i);
             least = Math.min(least, bounds[i]);
             most = Math.max(most, bounds[i + 1]);
         }
-        long width = most - least; // negative if it does not fit
-        int needed = Long.SIZE - Long.numberOfLeadingZeros(width);
-        int bits = Math.max(Byte.SIZE, Integer.highestOneBit(2 * needed - 1));
-        this.base = bits == Long.SIZE ? 0 : least + (1L << (bits - 1));
+        int needed = Long.SIZE - Long.numberOfLeadingZeros(most - least);
+        int bits = needed <= Byte.SIZE ? Byte.SIZE : Integer.highestOneBit(2 * needed - 1);
+        this.base = least + (1L << (bits - 1));
         this.bytes = new byte[bits == Byte.SIZE ? rows : 0];
         this.shorts = new short[bits == Short.SIZE ? rows : 0];
         this.ints = new int[bits == Integer.SIZE ? rows : 0];
-        this.longs = Arrays.copyOf(values, bits == Long.SIZE ? rows : 0);
+        this.longs = new long[0];
         this.sumsOfBytes = new int[bytes.length / SUM_ROWS + 1];
-        narrow(values);
+        int shift = (int) (distances.origin - base);
+        narrow(distances.values, shift, bytes);
+        narrow(distances.values, shift, shorts);
+        narrow(distances.values, shift, ints);
+        addUp();
     }
 
-    private void narrow(long[] values) {
-        for (int i = 0; i < bytes.length; i++) {
-            bytes[i] = (byte) (values[i] - base);
+    private static void narrow(int[] values, int shift, byte[] into) {
+        for (int i = 0; i < into.length; i++) {
+            into[i] = (byte) (values[i] + shift);
         }
-        for (int i = 0; i < shorts.length; i++) {
-            shorts[i] = (short) (values[i] - base);
+    }
+
+    private static void narrow(int[] values, int shift, short[] into) {
+        for (int i = 0; i < into.length; i++) {
+            into[i] = (short) (values[i] + shift);
         }
-        for (int i = 0; i < ints.length; i++) {
-            ints[i] = (int) (values[i] - base);
+    }
+
+    private static void narrow(int[] values, int shift, int[] into) {
+        for (int i = 0; i < into.length; i++) {
+            into[i] = values[i] + shift;
         }
+    }
+
+    private void addUp() {
         for (int i = 1; i < sumsOfBytes.length; i++) {
             sumsOfBytes[i] = sumsOfBytes[i - 1] + sumOfBytes((i - 1) * SUM_ROWS, i * SUM_ROWS);
         }
     }
 
-    /// Processors without AVX-512 compare several integers at once only up to 32 bits.
-    ///
-    /// @param distances has room for the rows
-    private static void findBounds(
-            long[] values, int from, int to, int[] distances, long[] into, int at) {
-        long origin = values[from];
-        boolean mayWrap = Math.abs(origin >> 1) > Long.MAX_VALUE >> 2;
-        if (mayWrap || !findDistances(values, from, to - from, distances)) {
-            findBounds(values, from, to, into, at);
-            return;
+    private static void findBounds(Distances distances, int from, int to, long[] into, int at) {
+        int[] values = distances.values;
+        int least = Integer.MAX_VALUE;
+        int most = Integer.MIN_VALUE;
+        for (int i = from; i < to; i++) {
+            least = Math.min(least, values[i]);
+            most = Math.max(most, values[i]);
         }
-        int least = 0;
-        int most = 0;
-        for (int i = 0; i < to - from; i++) {
-            least = Math.min(least, distances[i]);
-            most = Math.max(most, distances[i]);
-        }
-        into[at] = origin + least;
-        into[at + 1] = origin + most;
-    }
-
-    /// @return whether all distances from the first value fit
-    private static boolean findDistances(long[] values, int from, int count, int[] into) {
-        long origin = values[from];
-        long bits = 0;
-        for (int i = 0; i < count; i++) {
-            long distance = values[from + i] - origin;
-            into[i] = (int) distance;
-            bits |= distance - Integer.MIN_VALUE;
-        }
-        return bits >>> Integer.SIZE == 0;
+        into[at] = distances.origin + least;
+        into[at + 1] = distances.origin + most;
     }
 
     private static void findBounds(long[] values, int from, int to, long[] into, int at) {
@@ -114,11 +121,6 @@ public final class IntegerPage extends ValuePage {
         }
         into[at] = least;
         into[at + 1] = most;
-    }
-
-    /// Whether each value takes at most four bytes.
-    boolean isNarrow() {
-        return longs.length == 0;
     }
 
     @Override
@@ -154,7 +156,7 @@ public final class IntegerPage extends ValuePage {
         }
     }
 
-    /// As [#read], for a page that [#isNarrow] and whose values are exact as doubles.
+    /// As [#read], for a page of [Distances] whose values are exact as doubles.
     void readAsDoubles(int from, int to, double[] into) {
         int first = from - firstRow;
         double origin = (double) base;

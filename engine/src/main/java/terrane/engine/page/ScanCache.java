@@ -84,23 +84,23 @@ public final class ScanCache {
         }
     }
 
-    /// Asks before a *summary* is made: a small entry that stands for a large one. The first answer
-    /// for a key is no. Summaries take up to half of the cache, and then the place of those that
-    /// were not used since this one was last refused.
-    public boolean admitsSummary(Key key) {
+    /// Asks before a *filter* is made: a small entry that stands for a large one. The first answer
+    /// for a key is no. Filters take up to half of the cache, and then the place of those that were
+    /// not used since this one was last refused.
+    public boolean admitsFilter(Key key) {
         lock.lock();
         try {
-            return entries.admitsSummary(key, OVERHEAD_BYTES);
+            return entries.admitsFilter(key, OVERHEAD_BYTES);
         } finally {
             lock.unlock();
         }
     }
 
-    /// After [#admitsSummary].
-    public void putSummary(Key key, Entry entry) {
+    /// After [#admitsFilter].
+    public void putFilter(Key key, Entry entry) {
         lock.lock();
         try {
-            entries.putSummary(key, entry, size(entry));
+            entries.putFilter(key, entry, size(entry));
         } finally {
             lock.unlock();
         }

@@ -30,13 +30,39 @@ public abstract sealed class ValuePage implements ScanCache.Entry
     /// @param values one for each row, and perhaps more. Copied
     public static IntegerPage of(
             int firstRow, int endRow, long @Nullable [] validity, long[] values) {
-        return new IntegerPage(firstRow, endRow, validity, values);
+        return of(firstRow, endRow, validity, values, new Distances());
+    }
+
+    /// @param room is overwritten
+    public static IntegerPage of(
+            int firstRow, int endRow, long @Nullable [] validity, long[] values, Distances room) {
+        return endRow > firstRow && room.measure(values, endRow - firstRow)
+                ? new IntegerPage(firstRow, endRow, validity, room)
+                : new IntegerPage(firstRow, endRow, validity, values);
     }
 
     /// As the other, for floating-point numbers.
     public static RealPage of(
             int firstRow, int endRow, long @Nullable [] validity, double[] values) {
-        var decimals = DecimalPage.find(firstRow, endRow, validity, values);
+        double[] filled = validity == null ? values : filled(values, validity, endRow - firstRow);
+        return of(firstRow, endRow, validity, filled, new Distances());
+    }
+
+    private static double[] filled(double[] values, long[] validity, int rows) {
+        double[] filled = new double[rows];
+        int last = Masks.firstSet(validity, 0, rows);
+        for (int i = 0; i < rows && last < rows; i++) {
+            last = (validity[i >> 6] & (1L << i)) != 0 ? i : last;
+            filled[i] = values[last];
+        }
+        return filled;
+    }
+
+    /// @param values a null has that of a neighbour, which widens no bounds
+    /// @param room is overwritten
+    public static RealPage of(
+            int firstRow, int endRow, long @Nullable [] validity, double[] values, Distances room) {
+        var decimals = DecimalPage.find(firstRow, endRow, validity, values, room);
         return decimals.isPresent()
                 ? decimals.get()
                 : new DoublePage(

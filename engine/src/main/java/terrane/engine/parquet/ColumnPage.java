@@ -8,6 +8,7 @@ import terrane.core.table.ColumnType;
 import terrane.engine.mask.Masks;
 import terrane.engine.mask.RankedBits;
 import terrane.engine.mask.SparseColumn;
+import terrane.engine.page.Distances;
 import terrane.engine.page.ValuePage;
 
 import java.nio.ByteBuffer;
@@ -87,15 +88,15 @@ public final class ColumnPage {
     }
 
     /// Copies a page that is not [#spread].
-    ValuePage toNumbers(FileColumn column, int present) {
+    ValuePage toNumbers(FileColumn column, int present, Distances room) {
         if (Validity.isSparse(present, (long) endRow - firstRow)) {
             return ValuePage.of(firstRow, withoutNulls(column));
         }
         spread(column.type().physical(), present);
         long[] bits = hasNulls ? validity.clone() : null;
         return column.type().physical() == ColumnType.Physical.DOUBLE
-                ? ValuePage.of(firstRow, endRow, bits, doubles)
-                : ValuePage.of(firstRow, endRow, bits, longs);
+                ? ValuePage.of(firstRow, endRow, bits, doubles, room)
+                : ValuePage.of(firstRow, endRow, bits, longs, room);
     }
 
     /// Shares the values of a page that is not [#spread], of a nullable column.
@@ -120,8 +121,8 @@ public final class ColumnPage {
             spreadFew(physical, Validity.rows(validity, rows));
         } else if (hasNulls) {
             switch (physical) {
-                case LONG -> spreadLongs(rows, present);
-                case DOUBLE -> spreadDoubles(rows, present);
+                case LONG -> spreadNumbers(longs, present, this::spreadLongs);
+                case DOUBLE -> spreadNumbers(doubles, present, this::spreadDoubles);
                 case BYTES -> spreadCodes(rows, present);
             }
         }
@@ -143,19 +144,42 @@ public final class ColumnPage {
         }
     }
 
-    private void spreadLongs(int rows, int present) {
-        int from = present;
-        for (int row = rows - 1; row >= 0 && from <= row; row--) {
-            from -= PageValidity.bit(validity, row);
-            longs[row] = longs[Math.min(from, present - 1)];
+    /// Spreads the rows of one word of the validity.
+    private interface WordSpreader {
+        /// @param last the place of the last value that is not behind these rows, or -1
+        void spread(long word, int first, int end, int last);
+    }
+
+    /// A null gets the value of a neighbour.
+    private void spreadNumbers(Object numbers, int present, WordSpreader spreader) {
+        int left = present;
+        for (int end = endRow - firstRow; left < end; ) {
+            int first = (end - 1) & -Long.SIZE;
+            long word = validity[first >> 6];
+            int count = Long.bitCount(word);
+            if (count == end - first) {
+                System.arraycopy(numbers, left - count, numbers, first, count);
+            } else {
+                spreader.spread(word, first, end, left - 1);
+            }
+            left -= count;
+            end = first;
         }
     }
 
-    private void spreadDoubles(int rows, int present) {
-        int from = present;
-        for (int row = rows - 1; row >= 0 && from <= row; row--) {
-            from -= PageValidity.bit(validity, row);
-            doubles[row] = doubles[Math.min(from, present - 1)];
+    private void spreadLongs(long word, int first, int end, int last) {
+        int from = last;
+        for (int row = end - 1; row >= first; row--) {
+            longs[row] = longs[Math.max(0, from)];
+            from -= (int) (word >>> row) & 1;
+        }
+    }
+
+    private void spreadDoubles(long word, int first, int end, int last) {
+        int from = last;
+        for (int row = end - 1; row >= first; row--) {
+            doubles[row] = doubles[Math.max(0, from)];
+            from -= (int) (word >>> row) & 1;
         }
     }
 

@@ -4,6 +4,10 @@ import java.util.Arrays;
 
 /// Parquet's encoding RLE: small numbers as runs of one number, or packed with a fixed width.
 final class RunLengthEncoding {
+    /// Four numbers of up to so many bits lie in eight bytes: if they begin in the middle of the
+    /// first, their width is odd.
+    private static final int FOUR_IN_A_WORD_BITS = 16;
+
     private RunLengthEncoding() {}
 
     /// Bits for the numbers below `limit`.
@@ -79,7 +83,15 @@ final class RunLengthEncoding {
     private static void unpack(byte[] bytes, int at, int width, int[] values, int from, int end) {
         int mask = (1 << width) - 1;
         long bit = (long) at << 3;
-        for (int i = from; i < end; i++) {
+        int i = from;
+        for (; i < end - 3 && width <= FOUR_IN_A_WORD_BITS; i += 4, bit += 4L * width) {
+            long word = PageBuffer.getLong(bytes, (int) (bit >>> 3)) >>> (bit & 7);
+            values[i] = (int) word & mask;
+            values[i + 1] = (int) (word >>> width) & mask;
+            values[i + 2] = (int) (word >>> (2 * width)) & mask;
+            values[i + 3] = (int) (word >>> (3 * width)) & mask;
+        }
+        for (; i < end; i++) {
             values[i] = (int) (PageBuffer.getLong(bytes, (int) (bit >>> 3)) >>> (bit & 7)) & mask;
             bit += width;
         }

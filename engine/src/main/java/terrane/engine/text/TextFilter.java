@@ -78,7 +78,8 @@ public final class TextFilter implements ScanCache.Entry {
             return new Probe(Kind.VALUES, choices, choices);
         }
 
-        /// For texts that pass one of some tests; null unless all have probes of grams.
+        /// For texts that pass one of some tests; null unless there are tests, and all have probes
+        /// of grams.
         static @Nullable Probe ofAny(List<TextFunction> tests) {
             var choices = new ArrayList<int[]>();
             var asciiChoices = new ArrayList<int[]>();
@@ -90,7 +91,7 @@ public final class TextFilter implements ScanCache.Entry {
                 choices.addAll(probe.choices);
                 asciiChoices.addAll(probe.asciiChoices);
             }
-            return new Probe(Kind.GRAMS, choices, asciiChoices);
+            return tests.isEmpty() ? null : new Probe(Kind.GRAMS, choices, asciiChoices);
         }
     }
 
@@ -103,7 +104,7 @@ public final class TextFilter implements ScanCache.Entry {
 
     TextFilter(Kind kind, PlainTexts page, int firstRow, int endRow) {
         this.firstRow = firstRow;
-        // To set a byte takes half as long as to set a bit.
+        // A byte is set without being read.
         byte[] marks = new byte[bitCount(kind, page, endRow - firstRow)];
         int allBytes = 0;
         for (int row = firstRow; row < endRow; row++) {

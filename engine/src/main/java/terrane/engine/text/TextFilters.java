@@ -53,8 +53,8 @@ final class TextFilters {
     void leave(@Nullable Supplier<PlainTexts> page, int firstRow, int endRow) {
         for (var kind : missed) {
             var key = key(kind, firstRow);
-            if (page != null && cache.admitsSummary(key)) {
-                cache.putSummary(key, new TextFilter(kind, page.get(), firstRow, endRow));
+            if (page != null && cache.admitsFilter(key)) {
+                cache.putFilter(key, new TextFilter(kind, page.get(), firstRow, endRow));
             }
         }
         found.clear();

@@ -29,13 +29,16 @@ class CompactPagesTest {
 
     @Test
     void doublesKeepTheirBits() {
-        for (int round = 0; round < 400; round++) {
+        for (int round = 0; round < 800; round++) {
             long base = random.nextLong() >> random.nextInt(8, 64);
             int digits = 1 + random.nextInt(4);
             double[] values = new double[ROWS];
             Arrays.setAll(
                     values,
                     _ -> (base + random.nextInt(200)) / Math.pow(10, random.nextInt(digits)));
+            if (round % 7 < 3) {
+                Arrays.setAll(values, at -> (float) values[at]);
+            }
             if (round % 2 == 0) {
                 values[random.nextInt(ROWS)] = ODD[random.nextInt(ODD.length)];
             }
@@ -58,6 +61,34 @@ class CompactPagesTest {
         double[] values =
                 random.ints(ROWS, -2_000, 5_000).mapToDouble(each -> each / 100.0).toArray();
         assertThat(ValuePage.of(0, ROWS, null, values).sizeBytes()).isLessThan(3L * ROWS);
+        Arrays.setAll(values, at -> (float) values[at]);
+        assertThat(ValuePage.of(0, ROWS, null, values).sizeBytes()).isLessThan(3L * ROWS);
+    }
+
+    @Test
+    void aLateValueWithMoreDigitsAndNullsAmongLargeValuesCostLittleRoom() {
+        double[] values = random.ints(ROWS, 0, 50).mapToDouble(each -> 1e9 + each).toArray();
+        values[ROWS - 1] = 1e9 + 0.25;
+        long[] validity = new long[Masks.words(ROWS)];
+        Masks.set(validity, 70, ROWS);
+        Arrays.fill(values, 0, 70, 0);
+        var page = ValuePage.of(0, ROWS, validity, values);
+        assertThat(page.sizeBytes()).isLessThan(3L * ROWS);
+        assertThat(page.value(ROWS - 1)).isEqualTo(1e9 + 0.25);
+    }
+
+    @Test
+    void integersThatSpan32BitsTakeFourBytes() {
+        for (long least : new long[] {0, Long.MIN_VALUE, Long.MAX_VALUE - 0xFFFF_FFFFL}) {
+            long[] values = random.longs(ROWS, least, least + 0xFFFF_FFFFL).toArray();
+            values[0] = least;
+            values[1] = least + 0xFFFF_FFFFL;
+            var page = ValuePage.of(0, ROWS, null, values);
+            long[] read = new long[ROWS];
+            page.read(0, ROWS, read);
+            assertThat(read).isEqualTo(values);
+            assertThat(page.sizeBytes()).isLessThan(5L * ROWS);
+        }
     }
 
     @Test

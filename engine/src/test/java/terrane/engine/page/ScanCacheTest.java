@@ -41,6 +41,21 @@ class ScanCacheTest {
         }
     }
 
+    @Test
+    void aRepeatedScanOfThousandsOfPagesFindsMostOfWhatFits() {
+        var large = new ScanCache(7_000 * (PAGE_BYTES / 5));
+        var files = new Random(1).longs(130).mapToObj(Long::toHexString).toList();
+        int decoded = 0;
+        for (int i = 0; i < 5 * 13_000; i++) {
+            var key = key(files.get(i / 100 % 130), i % 100 * 16_000);
+            if (large.find(key) == null) {
+                large.put(key, new Page(PAGE_BYTES / 5));
+                decoded += i / (4 * 13_000);
+            }
+        }
+        assertThat(decoded).isBetween(6_000, 6_700);
+    }
+
     /// As a search of texts does; returns how many pages it had to unpack.
     private int search(String file, int pages) {
         int unpacked = 0;
@@ -66,22 +81,22 @@ class ScanCacheTest {
         assertThat(scan("dashboard", 90)).isZero();
     }
 
-    /// Returns how many of the summaries were there.
+    /// Returns how many of the filters were there.
     private int summarize(String file, int pages) {
         int found = 0;
         for (int page = 0; page < pages; page++) {
-            var key = new ScanCache.Key(file, "summary", page);
+            var key = new ScanCache.Key(file, "filter", page);
             if (cache.find(key) instanceof Page) {
                 found++;
-            } else if (cache.admitsSummary(key)) {
-                cache.putSummary(key, new Page(PAGE_BYTES / 10));
+            } else if (cache.admitsFilter(key)) {
+                cache.putFilter(key, new Page(PAGE_BYTES / 10));
             }
         }
         return found;
     }
 
     @Test
-    void summariesOutlastSomeScansOfMoreThanFitsButNotMany() {
+    void filtersOutlastSomeScansOfMoreThanFitsButNotMany() {
         summarize("logs", 200);
         assertThat(summarize("logs", 200)).isZero();
         for (int i = 0; i < 3; i++) {
@@ -96,7 +111,7 @@ class ScanCacheTest {
     }
 
     @Test
-    void summariesTakeHalfOfTheCacheAndKeepThoseThatAreUsed() {
+    void filtersTakeHalfOfTheCacheAndKeepThoseThatAreUsed() {
         summarize("old", 1_000);
         summarize("old", 1_000);
         assertThat(cache.sizeBytes()).isBetween(47 * PAGE_BYTES, cache.bytesMax() / 2);

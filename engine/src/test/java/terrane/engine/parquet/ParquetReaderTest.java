@@ -21,6 +21,7 @@ import java.sql.DriverManager;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.IntStream;
 
 /// What our reader finds in our files, whole and damaged.
 class ParquetReaderTest {
@@ -69,6 +70,9 @@ class ParquetReaderTest {
         assertThat(reader.footer().rowCount()).isEqualTo(file.rows);
         assertThat(reader.footer().columns()).isEqualTo(FileColumn.all(file.schema, false));
         for (var column : file.schema.columns()) {
+            if (column.type().physical() != ColumnType.Physical.BYTES) {
+                compareNumbers(reader, column);
+            }
             int series = 0;
             for (int row = 0; row < file.rows; row++) {
                 while (file.seriesEnds[series] <= row) {
@@ -82,6 +86,21 @@ class ParquetReaderTest {
                             .isEqualTo(file.cell(column, series, row));
                 }
             }
+        }
+    }
+
+    /// The pages of the cache have the same values.
+    private static void compareNumbers(ParquetReader reader, Column column) throws IOException {
+        for (int first = 0; first < reader.footer().rowCount(); ) {
+            var numbers = reader.numbers(column.id(), first);
+            var page = reader.page(column.id(), first);
+            assertThat(IntStream.range(first, page.endRow()))
+                    .as("%s", column)
+                    .allMatch(row ->
+                            Objects.equals(
+                                    cell(page, row, column.type()),
+                                    numbers.isNull(row) ? null : (Object) numbers.bits(row)));
+            first = page.endRow();
         }
     }
 

@@ -64,6 +64,19 @@ class PageMaskTest {
     }
 
     @Test
+    void decimalsOf32BitsAreFoundBetweenAnyDoubles() {
+        for (int round = 0; round < 2_000; round++) {
+            double scale = Math.pow(10, round % 10);
+            int base = new int[] {0, -100_000, (1 << 22) - 300, 1 << 24}[random.nextInt(4)];
+            int width = new int[] {7, 250, 60_000}[random.nextInt(3)];
+            double[] values = new double[1 + random.nextInt(900)];
+            Arrays.setAll(values, _ -> (float) ((base + random.nextInt(width)) / scale));
+            long[] keys = Arrays.stream(values).mapToLong(ValuePage::sortKey).toArray();
+            check(ValuePage.of(FIRST, FIRST + values.length, null, values), keys);
+        }
+    }
+
+    @Test
     void nullsAreFoundFromAnyRow() {
         for (int round = 0; round < 300; round++) {
             int rows = 1 + random.nextInt(300);
