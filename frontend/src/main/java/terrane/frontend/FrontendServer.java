@@ -239,8 +239,7 @@ public final class FrontendServer implements AutoCloseable {
     }
 
     private LineParserPool parsers(Randomness randomness) {
-        return new LineParserPool(
-                cache, randomness.nextLong(), Runtime.getRuntime().availableProcessors());
+        return new LineParserPool(cache, randomness.nextLong(), LineParserPool.PARSERS);
     }
 
     private FrontendHttp.Endpoints endpoints(

@@ -215,7 +215,11 @@ public enum SettingKey {
             "20%",
             "for scans, outside the Java heap; a percentage is a part of the memory that the"
                     + " machine or the container has"),
-    DATANODE_THREADS("datanode.duckdb.threads", "2", "for scans"),
+    DATANODE_THREADS(
+            "datanode.duckdb.threads",
+            "auto",
+            "for scans; auto: one for each processor, but at most one for each 128 MiB of"
+                    + " datanode.duckdb.memory, and at least 2"),
     DATANODE_CACHE("datanode.cache.size", "4GiB", "for local copies of data files"),
 
     FRONTEND_HTTP_BIND("frontend.http.bind", "127.0.0.1:4000", "where a frontend listens"),
@@ -265,7 +269,8 @@ public enum SettingKey {
             "frontend.duckdb.memory",
             "20%",
             "for queries, outside the Java heap; a percentage as for datanode.duckdb.memory"),
-    FRONTEND_THREADS("frontend.duckdb.threads", "2", "for queries"),
+    FRONTEND_THREADS(
+            "frontend.duckdb.threads", "auto", "for queries; auto as for datanode.duckdb.threads"),
     FRONTEND_QUERY_TIMEOUT(
             "frontend.query.timeout",
             "60s",

@@ -44,6 +44,10 @@ public final class Settings {
     private static final String KAFKA = "kafka.";
     private static final String KAFKA_VARIABLE = "TERRANE_KAFKA_";
     private static final Pattern HOST_NAME = Pattern.compile("\\.?[\\w-]+(\\.[\\w-]+)*");
+
+    /// With less for each of its threads, DuckDB runs out of memory where it would have spilled.
+    private static final long THREAD_BYTES = 128L << 20;
+
     private static final Pattern PERCENTAGE = Pattern.compile("([1-9]\\d?)\\s*%");
     private static final Pattern SIZE = Pattern.compile("(\\d+)\\s*(B|KiB|MiB|GiB|TiB)?");
 
@@ -280,6 +284,15 @@ public final class Settings {
         return (int)
                 IntegerParser.parse(
                         setting.key(), required(setting), Integer.MAX_VALUE, setting.fallback());
+    }
+
+    /// Of a DuckDB that has so much memory.
+    public int threads(SettingKey setting, long memoryBytes, int processors) {
+        return required(setting).equalsIgnoreCase("auto")
+                ? Math.clamp(memoryBytes / THREAD_BYTES, 2, Math.max(2, processors))
+                : (int)
+                        IntegerParser.parse(
+                                setting.key(), required(setting), Integer.MAX_VALUE, "4, or auto");
     }
 
     /// In bytes.

@@ -110,6 +110,7 @@ public record DatanodeRole(
                         SettingKey.DATANODE_RPC_ADVERTISED, SettingKey.DATANODE_RPC_BIND);
         var http = settings.address(SettingKey.DATANODE_HTTP_BIND);
         var memory = ProcessMemory.ofThisProcess();
+        long duckBytes = settings.size(SettingKey.DATANODE_DUCKDB, memory.totalBytes());
         return new DatanodeConfig(
                 new PeerId(settings.number(SettingKey.DATANODE_ID)),
                 settings.address(SettingKey.DATANODE_RPC_BIND),
@@ -123,8 +124,11 @@ public record DatanodeRole(
                 new DatanodeConfig.Limits(
                         settings.size(SettingKey.DATANODE_REGION_FLUSH),
                         memtableBytes(settings, memory.heapBytes(), datanodes),
-                        settings.size(SettingKey.DATANODE_DUCKDB, memory.totalBytes()),
-                        settings.number(SettingKey.DATANODE_THREADS),
+                        duckBytes,
+                        settings.threads(
+                                SettingKey.DATANODE_THREADS,
+                                duckBytes,
+                                Runtime.getRuntime().availableProcessors()),
                         settings.size(SettingKey.DATANODE_CACHE),
                         CONNECT_TIMEOUT),
                 DatanodeConfig.Cleanup.DEFAULT,

@@ -91,12 +91,7 @@ public record FrontendRole(FrontendServer server, Duration drain) implements Ser
                 settings.protection(bind),
                 settings.browsers(bind, advertised.stream().toList()),
                 settings.members().stream().map(Member::rpc).toList(),
-                new DuckDatabase.Limits(
-                        settings.folder(SettingKey.FRONTEND_FOLDER),
-                        settings.size(
-                                SettingKey.FRONTEND_DUCKDB,
-                                ProcessMemory.ofThisProcess().totalBytes()),
-                        settings.number(SettingKey.FRONTEND_THREADS)),
+                duckLimits(settings),
                 Optional.of(new ConfiguredCopyStorage(settings)),
                 writes,
                 settings.duration(SettingKey.FRONTEND_QUERY_TIMEOUT),
@@ -105,6 +100,16 @@ public record FrontendRole(FrontendServer server, Duration drain) implements Ser
                 monitoring(settings),
                 // Longer than a write can take.
                 deadline.plusSeconds(1));
+    }
+
+    private static DuckDatabase.Limits duckLimits(Settings settings) {
+        var memory = ProcessMemory.ofThisProcess();
+        long bytes = settings.size(SettingKey.FRONTEND_DUCKDB, memory.totalBytes());
+        int processors = Runtime.getRuntime().availableProcessors();
+        return new DuckDatabase.Limits(
+                settings.folder(SettingKey.FRONTEND_FOLDER),
+                bytes,
+                settings.threads(SettingKey.FRONTEND_THREADS, bytes, processors));
     }
 
     private static FrontendConfig.Monitoring monitoring(Settings settings) {

@@ -89,6 +89,19 @@ class SettingsTest {
     }
 
     @Test
+    void threadsFollowFromProcessorsAndMemoryUnlessTheyAreGiven() {
+        var key = SettingKey.DATANODE_THREADS;
+        assertThat(Settings.defaults().threads(key, 8L << 30, 16)).isEqualTo(16);
+        assertThat(Settings.defaults().threads(key, 1L << 30, 16)).isEqualTo(8);
+        assertThat(Settings.defaults().threads(key, 100L << 20, 16)).isEqualTo(2);
+        assertThat(Settings.defaults().threads(key, 8L << 30, 1)).isEqualTo(2);
+        assertThat(flags("datanode.duckdb.threads=3").threads(key, 8L << 30, 16)).isEqualTo(3);
+        assertThatThrownBy(() -> flags("datanode.duckdb.threads=all").threads(key, 1, 1))
+                .isInstanceOf(Rejected.class)
+                .hasMessageContaining("4, or auto");
+    }
+
+    @Test
     void memoryIsASizeOrAPercentage() {
         var key = SettingKey.DATANODE_DUCKDB;
         assertThat(Settings.defaults().size(key, 1_000)).isEqualTo(200);

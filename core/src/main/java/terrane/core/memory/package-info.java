@@ -1,4 +1,4 @@
-/// Decides which queries go on when memory is short (decision 0117).
+/// Decides which queries go on when memory is short (decisions 0117 and 0154).
 ///
 /// Invariant: the oldest is the last to give way, so some query comes to its end.
 @org.jspecify.annotations.NullMarked

@@ -45,7 +45,8 @@ public final class CompactionScheduler implements AutoCloseable {
 
     private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
-    /// One thread computes all merges. The other regions meanwhile wait for shared storage.
+    /// Of a small node, one thread computes all merges. The other regions meanwhile wait for shared
+    /// storage.
     private static final int REGIONS_MAX = 8;
 
     /// A scan has a quarter of the cache for one step, and a step may have two files of one time.

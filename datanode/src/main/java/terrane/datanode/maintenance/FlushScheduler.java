@@ -51,7 +51,8 @@ public final class FlushScheduler implements AutoCloseable {
     /// Longer than a compaction takes to create a manifest version.
     private static final Duration LOCK_TIMEOUT = Duration.ofSeconds(1);
 
-    /// One thread writes all files. The other regions meanwhile wait for shared storage.
+    /// Of a small node, one thread writes all files. The other regions meanwhile wait for shared
+    /// storage.
     private static final int REGIONS_MAX = 4;
 
     /// Of one flush.

@@ -1,6 +1,7 @@
 package terrane.engine.aggregate;
 
 import terrane.core.TerraneException;
+import terrane.core.memory.WorkerMemory;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -50,7 +51,7 @@ final class AggregationTasks {
     void run(Executor threads) throws IOException, InterruptedException {
         states.ensureCapacity();
         var workers = new ArrayList<WorkerTask>();
-        int threadCount = Math.min(THREADS_MAX, Runtime.getRuntime().availableProcessors());
+        int threadCount = Math.min(THREADS_MAX, WorkerMemory.THREADS);
         for (int i = 1; i < threadCount && i < tasks.size() && size > sizeMin; i++) {
             workers.add(new WorkerTask());
             threads.execute(workers.getLast().task);

@@ -1,7 +1,9 @@
 package terrane.engine.aggregate;
 
 import terrane.core.ErrorCode;
+import terrane.core.HeapLimit;
 import terrane.core.TerraneException;
+import terrane.core.memory.WorkerMemory;
 import terrane.core.rows.Dictionary;
 import terrane.core.scan.AggregateGroups;
 import terrane.core.scan.AggregateRequest;
@@ -14,12 +16,8 @@ import java.util.List;
 /// The aggregates of all groups while rows are read. A state is a group of series in one span of
 /// time. Not thread-safe.
 final class GroupStates {
-    /// All queries that run at once, one on each processor, take a quarter of the heap at most.
-    private static final long BYTES_MAX =
-            Math.min(
-                    64L << 20,
-                    Runtime.getRuntime().maxMemory()
-                            / (4L * Runtime.getRuntime().availableProcessors()));
+    /// All queries that run at once, one on each thread, take a quarter of the heap at most.
+    private static final long BYTES_MAX = HeapLimit.of(64L << 20, 4 * WorkerMemory.THREADS);
 
     /// Of one aggregate in one state.
     private static final int STATE_BYTES = 16;

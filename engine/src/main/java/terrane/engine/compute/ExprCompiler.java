@@ -6,6 +6,7 @@ import terrane.core.ErrorCode;
 import terrane.core.HeapLimit;
 import terrane.core.Randomness;
 import terrane.core.TerraneException;
+import terrane.core.memory.WorkerMemory;
 import terrane.core.rows.Dictionary;
 import terrane.core.rows.TagBytes;
 import terrane.core.scan.PieceRequest;
@@ -107,7 +108,7 @@ final class ExprCompiler {
     private CompiledExpr spanNumbers(PieceRequest.TimeSpans spans) {
         check(spans.length() > 0, spans);
         var times = compile(new RowExpr.Stored(request.columns().get(FlatRequest.TIME).id()));
-        var numbers = new SpanNumbers(spans, PieceWorker.BYTES_MAX);
+        var numbers = new SpanNumbers(spans, WorkerMemory.BYTES_MAX);
         var out = new RowVector(false);
         return new CompiledExpr(
                 false,

@@ -2,6 +2,7 @@ package terrane.engine.compute;
 
 import org.jspecify.annotations.Nullable;
 
+import terrane.core.memory.WorkerMemory;
 import terrane.core.scan.TimeRange;
 import terrane.engine.mask.Masks;
 import terrane.engine.series.RowCollector;
@@ -23,6 +24,7 @@ final class FilteredOutput implements PieceOutput {
     private final int[] places = new int[RowBlock.ROWS_MAX];
 
     private long spilled;
+    private long spilledBytes;
 
     /// @param limit so many rows are enough
     /// @param heldMax with so many rows, it spills them
@@ -74,12 +76,18 @@ final class FilteredOutput implements PieceOutput {
         }
         if (rows.count() > 0 && (rows.count() + kept > heldMax || rows.hasMuchText())) {
             spilled += rows.count();
-            if (spill.take(result()) > PieceWorker.BYTES_MAX) {
+            spilledBytes = spill.take(result());
+            if (spilledBytes > WorkerMemory.BYTES_MAX) {
                 throw PieceWorker.tooLarge("rows");
             }
             rows.clear();
         }
         rows.add(block.run(), selected, kept);
+    }
+
+    @Override
+    public long sizeBytes() {
+        return spilledBytes + rows.sizeBytes();
     }
 
     @Override

@@ -2,6 +2,7 @@ package terrane.engine.compute;
 
 import org.jspecify.annotations.Nullable;
 
+import terrane.core.memory.WorkerMemory;
 import terrane.core.scan.LastRowPiece;
 import terrane.core.scan.PieceRequest;
 import terrane.core.scan.PieceRequest.TimeSpans;
@@ -123,7 +124,7 @@ final class GroupOutput implements PieceOutput {
                 hasLabels || tagGroupsLimit == LastRowPiece.FEW
                         ? Math.max(tagGroupsLimit, groupsMin)
                         : tagGroupsLimit;
-        this.groupsMax = PieceWorker.BYTES_MAX / (rowBytes + 32L * (1 + partials.size()));
+        this.groupsMax = WorkerMemory.BYTES_MAX / (rowBytes + 32L * (1 + partials.size()));
 
         this.key = new long[VALUES + rowKeys.size()];
         this.tagGroups =
@@ -444,6 +445,15 @@ final class GroupOutput implements PieceOutput {
     public boolean isDueToSend() {
         long rounds = expectedRows / Math.max(1, rowCount);
         return partials.stream().anyMatch(partial -> partial.isDueToSend(rounds));
+    }
+
+    @Override
+    public long sizeBytes() {
+        long bytes = (long) (fullness() * (double) WorkerMemory.BYTES_MAX) + rows.textBytes();
+        for (var partial : partials) {
+            bytes += partial.sizeBytes();
+        }
+        return bytes;
     }
 
     @Override

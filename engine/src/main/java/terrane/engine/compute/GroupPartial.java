@@ -61,6 +61,11 @@ interface GroupPartial {
         return false;
     }
 
+    /// What its states take beyond a few numbers for each group.
+    default long sizeBytes() {
+        return 0;
+    }
+
     /// The results by group; null for a group without a value.
     List<ColumnValues> columns();
 }

@@ -66,5 +66,8 @@ interface PieceOutput {
         return false;
     }
 
+    /// About what it holds, and what that takes to be sent.
+    long sizeBytes();
+
     PieceWorker.Found result() throws IOException;
 }

@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import terrane.core.ErrorCode;
 import terrane.core.HeapLimit;
 import terrane.core.TerraneException;
+import terrane.core.memory.WorkerMemory;
 import terrane.core.rows.ColumnValues;
 import terrane.core.scan.LastRowPiece;
 import terrane.core.scan.PieceRequest;
@@ -41,13 +42,8 @@ import java.util.stream.Stream;
 /// One thread's share of a [PieceRequest]: filters the rows that it gets, and passes them to a
 /// [PieceOutput].
 public final class PieceWorker {
-    /// A pool has a thread for each processor, and together they take an eighth of the heap.
-    public static final long BYTES_MAX =
-            HeapLimit.of(64L << 20, 8 * Runtime.getRuntime().availableProcessors());
-
     /// Of the fields in groups and first rows. They take as much again while they are sent.
-    static final long TEXT_BYTES_MAX =
-            HeapLimit.of(Long.MAX_VALUE, 8 * Runtime.getRuntime().availableProcessors());
+    static final long TEXT_BYTES_MAX = HeapLimit.of(Long.MAX_VALUE, 8 * WorkerMemory.PLACES);
 
     /// The first stretch of a series that is read from its end.
     private static final int NEWEST_ROWS = 256;
@@ -66,6 +62,7 @@ public final class PieceWorker {
     private final Optional<CompiledExpr> onTags;
     private final Optional<CompiledExpr> onRows;
     private final PieceOutput output;
+    private final WorkerMemory.Claim claim;
 
     /// Whether a row may pass [#onRows].
     private final RowGroupMemo<Boolean> mayPass;
@@ -113,17 +110,20 @@ public final class PieceWorker {
         long take(Found found) throws IOException;
     }
 
+    /// What the workers of one thread share.
+    public record Host(Spill spill, WorkerMemory.Claim claim) {}
+
     /// @param series has all columns that the request reads. Its conditions on fields may be
     ///   ignored unless the request is for filtered rows
     /// @param columns of the result
     public PieceWorker(
-            PieceRequest request, SeriesRequest series, List<Column> columns, Spill spill) {
-        this(request, series, Optional.empty(), columns, spill);
+            PieceRequest request, SeriesRequest series, List<Column> columns, Host host) {
+        this(request, series, Optional.empty(), columns, host);
     }
 
     /// For [FlatPart]s only.
-    public PieceWorker(PieceRequest request, FlatRequest flat, List<Column> columns, Spill spill) {
-        this(request, flat.series(), Optional.of(new FlatFilter(flat)), columns, spill);
+    public PieceWorker(PieceRequest request, FlatRequest flat, List<Column> columns, Host host) {
+        this(request, flat.series(), Optional.of(new FlatFilter(flat)), columns, host);
     }
 
     private PieceWorker(
@@ -131,8 +131,9 @@ public final class PieceWorker {
             SeriesRequest series,
             Optional<FlatFilter> flatFilter,
             List<Column> columns,
-            Spill spill) {
+            Host host) {
         this.series = series;
+        this.claim = host.claim();
         this.flatFilter = flatFilter;
         this.maySendEarly = request.rows().limit() != LastRowPiece.FEW;
         var compiler = new ExprCompiler(series);
@@ -166,7 +167,12 @@ public final class PieceWorker {
                         ? columns
                         : columns.stream().map(FlatRequest::asField).toList();
         this.output =
-                output(request, compiler, new RowCollector(series, collected), columns, spill);
+                output(
+                        request,
+                        compiler,
+                        new RowCollector(series, collected),
+                        columns,
+                        host.spill());
     }
 
     private PieceOutput output(
@@ -198,7 +204,7 @@ public final class PieceWorker {
                             series,
                             request.rows().limit(),
                             rows,
-                            BYTES_MAX / 4 / rowBytes(columns),
+                            WorkerMemory.BYTES_MAX / 4 / rowBytes(columns),
                             spill);
         };
     }
@@ -488,6 +494,14 @@ public final class PieceWorker {
             block.guard(passed, true);
             block.filter(passed);
             output.add(block, passed);
+        }
+        hold(0);
+    }
+
+    /// Blocks until the thread may hold the result so far, and so much beside it.
+    public void hold(long otherBytes) throws InterruptedIOException {
+        if (claim.isLimited()) {
+            claim.hold(output.sizeBytes() + otherBytes);
         }
     }
 

@@ -3,6 +3,7 @@ package terrane.engine.compute;
 import org.jspecify.annotations.Nullable;
 
 import terrane.core.cardinality.SeriesHash;
+import terrane.core.memory.WorkerMemory;
 import terrane.core.rank.RankRequest;
 import terrane.core.rank.ValueBuckets;
 import terrane.core.rows.ColumnValues;
@@ -35,11 +36,15 @@ final class RankStates implements GroupPartial {
     /// With fewer for each group, the rounds would be too many.
     private static final int BUCKETS_MIN = 31;
 
+    /// With its text.
+    private static final int BUCKET_BYTES = 128;
+
     /// Of all groups and partial aggregates of a thread. Their text fits into a message.
-    private static final int BUCKETS_MAX = (int) Math.min(1 << 18, PieceWorker.BYTES_MAX / 128);
+    private static final int BUCKETS_MAX =
+            (int) Math.min(1 << 18, WorkerMemory.BYTES_MAX / BUCKET_BYTES);
 
     /// Of all partial aggregates of a thread: a sixth of what it may hold.
-    private static final long PENDING_MAX = PieceWorker.BYTES_MAX / 6 / PendingValues.VALUE_BYTES;
+    private static final long PENDING_MAX = WorkerMemory.BYTES_MAX / 6 / PendingValues.VALUE_BYTES;
 
     /// What a group takes beside its buckets.
     private static final int GROUP_BUCKETS = 2;
@@ -80,6 +85,11 @@ final class RankStates implements GroupPartial {
         this.allMax = (int) (BUCKETS_MAX / sharers);
         this.pending = new PendingValues((int) (PENDING_MAX / sharers));
         this.eachMax = request.windows().isEmpty() ? FIRST_VALUES_MAX : allMax / 4;
+    }
+
+    @Override
+    public long sizeBytes() {
+        return (long) BUCKET_BYTES * bucketCount + pending.sizeBytes();
     }
 
     @Override

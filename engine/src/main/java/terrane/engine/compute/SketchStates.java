@@ -2,6 +2,7 @@ package terrane.engine.compute;
 
 import org.jspecify.annotations.Nullable;
 
+import terrane.core.memory.WorkerMemory;
 import terrane.core.rows.ColumnValues;
 import terrane.core.scan.PieceRequest;
 import terrane.core.scan.RowExpr;
@@ -52,7 +53,7 @@ final class SketchStates implements GroupPartial {
             this.empty = () -> new QuantileSketch((int) buckets, error);
         }
         this.bytesMax =
-                PieceWorker.BYTES_MAX
+                WorkerMemory.BYTES_MAX
                         / 2
                         / shape.partials().stream()
                                 .filter(each -> each.reduction() == partial.reduction())
@@ -119,6 +120,11 @@ final class SketchStates implements GroupPartial {
         for (int i = 0; i < count; i++) {
             addStretch(groups[i], rows[i], rows[i] + 1);
         }
+    }
+
+    @Override
+    public long sizeBytes() {
+        return sizeBytes;
     }
 
     /// The other half is for the next task.

@@ -2,6 +2,7 @@ package terrane.engine.compute;
 
 import org.jspecify.annotations.Nullable;
 
+import terrane.core.memory.WorkerMemory;
 import terrane.core.rows.ColumnValues;
 import terrane.core.scan.PieceRequest;
 import terrane.core.scan.PieceRequest.SortKey;
@@ -192,7 +193,7 @@ final class TopOutput implements PieceOutput {
                 new RowGroupMemo<>(group -> compiler.range(shape.keys().getFirst().value(), group));
         this.limit = shape.count();
         this.ties = shape.ties();
-        this.keptMax = PieceWorker.BYTES_MAX / (2L * rowBytes + CANDIDATE_BYTES);
+        this.keptMax = WorkerMemory.BYTES_MAX / (2L * rowBytes + CANDIDATE_BYTES);
         this.rows = rows;
         this.deferred = deferred;
         this.timeId = compiler.timeId();
@@ -205,7 +206,7 @@ final class TopOutput implements PieceOutput {
     }
 
     static long groupsMax(PieceRequest.Shape.Top shape, int rowBytes) {
-        return PieceWorker.BYTES_MAX
+        return WorkerMemory.BYTES_MAX
                 / ((2L * rowBytes + CANDIDATE_BYTES) * Math.max(1, shape.count()));
     }
 
@@ -638,6 +639,11 @@ final class TopOutput implements PieceOutput {
                 kept(false).stream().map(each -> Objects.requireNonNull(each.address)).toList(),
                 this::take);
         return new PieceWorker.Found(rows.count(), rows.values());
+    }
+
+    @Override
+    public long sizeBytes() {
+        return keptCount * (WorkerMemory.BYTES_MAX / Math.max(1, keptMax)) + rows.textBytes();
     }
 
     @Override

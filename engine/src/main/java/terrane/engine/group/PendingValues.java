@@ -24,6 +24,10 @@ public final class PendingValues {
         this.capacityMax = Math.max(1, capacityMax);
     }
 
+    public long sizeBytes() {
+        return (long) VALUE_BYTES * groups.length;
+    }
+
     /// Whether [#passTo] must come before the next value.
     public boolean isFull() {
         return count == capacityMax;

@@ -1,5 +1,6 @@
 package terrane.engine.region;
 
+import terrane.core.HeapLimit;
 import terrane.core.Invariant;
 import terrane.core.WalOffset;
 import terrane.core.scan.TimeRange;
@@ -18,10 +19,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 
-/// Merges data files on a thread of its own, one merge at a time. At 0.1 to 0.5 µs for each row and
+/// Merges data files on threads of its own, each merge on one. At 0.1 to 0.5 µs for each row and
 /// about two rewrites, one thread keeps up with a million new rows per second.
 public final class FileMerger implements AutoCloseable {
-    private final ExecutorService pool = Threads.backgroundPool("compaction", 1);
+    /// Up to half of the processors, with 4 GiB of heap each.
+    private static final int THREADS = Math.max(1, HeapLimit.threads(2L << 30) / 2);
+
+    private final ExecutorService pool = Threads.backgroundPool("compaction", THREADS);
 
     /// See [RegionEngine#merge].
     public RegionEngine.Merged merge(

@@ -31,9 +31,11 @@ public final class ParquetFlushWriter implements AutoCloseable {
     /// Of decoded rows: 32 million samples. Each further slice unpacks all records once more.
     private static final long SLICE_BYTES_MAX = HeapLimit.of(256L << 20, 16);
 
-    /// A flush computes for a long time. On a virtual thread it would keep others from running, and
-    /// several at once would only take more memory.
-    private final ExecutorService pool = Threads.nativePool("flush", 1);
+    /// Up to half of the processors, with 2 GiB of heap each.
+    private static final int THREADS = Math.max(1, HeapLimit.threads(1L << 30) / 2);
+
+    /// A flush computes for a long time. On a virtual thread it would keep others from running.
+    private final ExecutorService pool = Threads.nativePool("flush", THREADS);
 
     private final LongAdder cpuNanos = new LongAdder();
 

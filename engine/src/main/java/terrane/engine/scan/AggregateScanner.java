@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
+import terrane.core.memory.WorkerMemory;
 import terrane.core.repartition.CutChooser;
 import terrane.core.scan.AggregateGroups;
 import terrane.core.scan.AggregateRequest;
@@ -64,8 +65,7 @@ public final class AggregateScanner implements AutoCloseable {
 
     public AggregateScanner(FileCaches files) {
         this.files = files;
-        int processors = Runtime.getRuntime().availableProcessors();
-        this.threads = ScanPools.of(prefix -> new ScanThreads(prefix, processors));
+        this.threads = ScanPools.of(prefix -> new ScanThreads(prefix, WorkerMemory.THREADS));
     }
 
     /// Blocks until the groups are computed: on a thread of its own, because unpacking pages is
@@ -187,14 +187,23 @@ public final class AggregateScanner implements AutoCloseable {
         try {
             Callable<Optional<List<ScanPart>>> begin =
                     // To wake another thread would take as long as many a query.
-                    () -> scan.plan() > 1 ? Optional.empty() : Optional.of(scan.work());
+                    () ->
+                            scan.plan() > 1
+                                    ? Optional.empty()
+                                    : Optional.of(scan.work(pools.shortMemory()));
             var small = pools.runShort(begin);
             if (small.isPresent()) {
                 return small.get();
             }
-            Callable<List<ScanPart>> work = scan::work;
-            var workers = Collections.nCopies(scan.threadCount(), work);
-            var parts = pools.run(scan::isShort, pool -> ScanThreads.runAll(pool, workers));
+            var parts =
+                    pools.run(
+                            scan::isShort,
+                            pool -> {
+                                Callable<List<ScanPart>> work =
+                                        () -> scan.work(pools.memoryOf(pool));
+                                return ScanThreads.runAll(
+                                        pool, Collections.nCopies(scan.threadCount(), work));
+                            });
             return parts.stream().flatMap(List::stream).toList();
         } finally {
             places.release();

@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
+import terrane.core.memory.WorkerMemory;
 import terrane.core.scan.LastRowPiece;
 import terrane.core.scan.PieceRequest;
 import terrane.core.scan.RowExpr;
@@ -310,7 +311,7 @@ final class PieceScan {
         for (var part : Overlap.join(parts, true, request.hasGroups() ? JOINED_FILES_MAX : 0)) {
             slices.addAll(RowScanner.slices(part, region.memtables(), typical));
         }
-        int count = Math.ceilDiv(Runtime.getRuntime().availableProcessors(), ranges.size());
+        int count = Math.ceilDiv(WorkerMemory.PLACES, ranges.size());
         int length = request.hasGroups() ? Math.ceilDiv(slices.size(), count) : 1;
         return (isNewestFirst() ? slices.reversed() : slices)
                 .stream().gather(Gatherers.windowFixed(Math.max(1, length))).toList();
@@ -499,8 +500,14 @@ final class PieceScan {
 
     /// How many threads should call [#work].
     int threadCount() {
-        int processors = Runtime.getRuntime().availableProcessors();
-        return Math.clamp(Math.min(tasks.size(), rowCount / TASK_ROWS), 1, processors);
+        boolean holdsMuch = hasRanges || (request.windows().isPresent() && lastRows == null);
+        int most = holdsMuch ? WorkerMemory.PLACES : WorkerMemory.THREADS;
+        return Math.clamp(Math.min(tasks.size(), rowCount / TASK_ROWS), 1, most);
+    }
+
+    /// How many a thread gets if they fall into many groups, so that it needs a place.
+    private long rowsOfThread() {
+        return rowCount / Math.min(threadCount(), WorkerMemory.PLACES);
     }
 
     private boolean isDirect(Overlap.Group part) throws IOException {
@@ -663,7 +670,7 @@ final class PieceScan {
                 new BucketChoice(
                         region.schema(),
                         request.bucketTags(region.schema()),
-                        rowCount / threadCount(),
+                        rowsOfThread(),
                         request.hasRanks());
         var done =
                 new BucketChoice.Progress(
@@ -706,10 +713,11 @@ final class PieceScan {
 
     /// Takes tasks until none is left, or it has enough rows for a round. An interrupt ends it.
     ///
+    /// @param memory of the thread's pool
     /// @return what this thread has found
-    List<ScanPart> work() throws IOException {
+    List<ScanPart> work(WorkerMemory memory) throws IOException {
         boolean hasFailed = true;
-        try {
+        try (var claim = memory.newClaim()) {
             var parts = new ArrayList<ScanPart>();
             PieceWorker.Spill spill =
                     found -> {
@@ -721,13 +729,14 @@ final class PieceScan {
                     lastRows != null
                             ? lastRows.runs()
                             : windows.map(each -> WindowStage.extend(series, each)).orElse(series);
+            var host = new PieceWorker.Host(spill, claim);
             var workers =
-                    new ArrayList<>(List.of(new PieceWorker(computed(), read, columns, spill)));
+                    new ArrayList<>(List.of(new PieceWorker(computed(), read, columns, host)));
             if (isFlat) {
                 var flat = new FlatRequest(series, request.columns().columnIds());
-                workers.add(new PieceWorker(request, flat, columns, spill));
+                workers.add(new PieceWorker(request, flat, columns, host));
             }
-            workers.getFirst().expect(hasRanges ? 0 : rowCount / threadCount());
+            workers.getFirst().expect(hasRanges ? 0 : rowsOfThread());
             // Another region may have returned rows of any partition.
             boolean needsAll = windows.filter(Windows::isReported).isPresent();
             int taskCount = 0;

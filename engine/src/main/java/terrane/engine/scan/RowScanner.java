@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 import terrane.core.ErrorCode;
 import terrane.core.HeapLimit;
 import terrane.core.TerraneException;
+import terrane.core.memory.WorkerMemory;
 import terrane.core.rows.ColumnValues;
 import terrane.core.rows.RowWriter;
 import terrane.core.scan.Predicate;
@@ -69,8 +70,8 @@ public final class RowScanner implements AutoCloseable {
     public RowScanner(BufferAllocator allocator, FileCaches files) {
         this.allocator = allocator;
         this.files = files;
-        int processors = Runtime.getRuntime().availableProcessors();
-        this.pools = ScanPools.of(prefix -> Threads.nativePool(prefix + "rows", processors));
+        this.pools =
+                ScanPools.of(prefix -> Threads.nativePool(prefix + "rows", WorkerMemory.THREADS));
     }
 
     public RegionEngine.Rows scan(RowRequest request, RegionEngine.RegionSources region) {

@@ -2,6 +2,7 @@ package terrane.engine.scan;
 
 import org.jspecify.annotations.Nullable;
 
+import terrane.core.memory.WorkerMemory;
 import terrane.core.scan.PresenceSink;
 import terrane.core.scan.SampleSink;
 import terrane.core.scan.ScanRequest;
@@ -34,7 +35,7 @@ import java.util.function.Supplier;
 /// threads read in turns.
 final class SampleQuery implements AutoCloseable {
     /// Each needs memory for all groups.
-    private static final int THREADS = Math.min(4, Runtime.getRuntime().availableProcessors());
+    private static final int THREADS = Math.min(4, WorkerMemory.THREADS);
 
     private final ScanRequest request;
     private final RegionEngine.RegionSources region;

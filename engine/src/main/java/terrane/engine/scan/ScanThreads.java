@@ -1,5 +1,6 @@
 package terrane.engine.scan;
 
+import terrane.core.memory.WorkerMemory;
 import terrane.core.scan.TimeRange;
 import terrane.core.time.Threads;
 import terrane.engine.region.RegionEngine;
@@ -27,6 +28,8 @@ final class ScanThreads implements AutoCloseable {
 
     private final ExecutorService forShort;
     private final ExecutorService forLong;
+    private final WorkerMemory shortMemory = new WorkerMemory();
+    private final WorkerMemory longMemory = new WorkerMemory();
     private final AtomicInteger longCount = new AtomicInteger();
 
     interface Work<T> {
@@ -34,9 +37,18 @@ final class ScanThreads implements AutoCloseable {
     }
 
     /// @param prefix of the threads' names
-    ScanThreads(String prefix, int processors) {
-        forShort = Threads.nativePool(prefix + "scan", processors);
-        forLong = Threads.nativePool(prefix + "aggregate", processors);
+    ScanThreads(String prefix, int threads) {
+        forShort = Threads.nativePool(prefix + "scan", threads);
+        forLong = Threads.nativePool(prefix + "aggregate", threads);
+    }
+
+    /// For a task of [#runShort].
+    WorkerMemory shortMemory() {
+        return shortMemory;
+    }
+
+    WorkerMemory memoryOf(ExecutorService pool) {
+        return pool.equals(forShort) ? shortMemory : longMemory;
     }
 
     /// Plans a scan, or carries out one that is known to be short.

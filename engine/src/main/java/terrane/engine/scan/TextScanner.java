@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import terrane.core.ErrorCode;
 import terrane.core.HeapLimit;
 import terrane.core.TerraneException;
+import terrane.core.memory.WorkerMemory;
 import terrane.core.rows.RowWriter;
 import terrane.core.scan.ScanRequest;
 import terrane.core.table.Column;
@@ -53,8 +54,6 @@ public final class TextScanner implements AutoCloseable {
     /// Conditions on fields mostly leave a small part of the rows, so that a piece has more.
     private static final int CONDITIONS_FACTOR = 4;
 
-    private static final int PROCESSORS = Runtime.getRuntime().availableProcessors();
-
     /// For each writer of a scan.
     private static final long HEAP_BYTES = 256L << 20;
 
@@ -62,7 +61,9 @@ public final class TextScanner implements AutoCloseable {
     /// is one.
     private static final int WRITERS =
             Math.clamp(
-                    Runtime.getRuntime().maxMemory() / HEAP_BYTES, 1, Math.min(8, PROCESSORS + 2));
+                    Runtime.getRuntime().maxMemory() / HEAP_BYTES,
+                    1,
+                    Math.min(8, WorkerMemory.THREADS + 2));
 
     /// The readers of a scan: one for each writer, one that divides, and those that are kept.
     private static final int READERS_MAX = 2 * WRITERS + 1;
@@ -82,13 +83,13 @@ public final class TextScanner implements AutoCloseable {
     private final Semaphore places = new Semaphore(SCANS_MAX);
 
     /// The writers of all scans but the first one of each.
-    private final Semaphore moreWriters = new Semaphore(4 * PROCESSORS);
+    private final Semaphore moreWriters = new Semaphore(4 * WorkerMemory.PLACES);
 
     private final FileCaches files;
     private final int rowsOfPiece;
     private final int textBytesMax;
     private final ScanPools<ExecutorService> pools =
-            ScanPools.of(prefix -> Threads.nativePool(prefix + "text", PROCESSORS));
+            ScanPools.of(prefix -> Threads.nativePool(prefix + "text", WorkerMemory.THREADS));
 
     public TextScanner(FileCaches files) {
         this(files, ROWS, TEXT_BYTES_MAX);

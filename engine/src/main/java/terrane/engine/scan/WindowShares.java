@@ -2,7 +2,7 @@ package terrane.engine.scan;
 
 import org.jspecify.annotations.Nullable;
 
-import terrane.core.HeapLimit;
+import terrane.core.memory.WorkerMemory;
 import terrane.core.scan.PieceRequest;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.ColumnType;
@@ -31,8 +31,7 @@ import java.util.stream.Stream;
 /// Divides a piece with windows into shares of whole partitions, and reads each over all times.
 final class WindowShares {
     /// A thread may hold eight times as much, because a partition or its texts may be large.
-    static final long SHARE_BYTES =
-            HeapLimit.of(8L << 20, 64 * Runtime.getRuntime().availableProcessors());
+    static final long SHARE_BYTES = WorkerMemory.BYTES_MAX / 8;
 
     /// A thread that reads scattered shares together holds as much as so many.
     private static final int TURN_SHARES = 3;
@@ -87,7 +86,7 @@ final class WindowShares {
                 new ShareTurns(
                         count,
                         division != null && division.isScattered() ? TURN_SHARES * shareBytes : 0,
-                        Runtime.getRuntime().availableProcessors());
+                        WorkerMemory.PLACES);
     }
 
     /// All that a piece reads, in order of time.
@@ -205,6 +204,7 @@ final class WindowShares {
                     run.isPresent();
                     run = reader.next(stage::wants)) {
                 stage.add(run.get());
+                worker.hold(stage.sizeBytes());
             }
         }
     }

@@ -198,6 +198,10 @@ public final class RowCollector {
         return bytes;
     }
 
+    public long sizeBytes() {
+        return cellBytes(count) + textBytes();
+    }
+
     /// What so many rows take beside the texts of their fields.
     long cellBytes(int rowCount) {
         return (long) Long.BYTES * rowCount * values.length;

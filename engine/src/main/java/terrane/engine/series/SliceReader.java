@@ -2,6 +2,7 @@ package terrane.engine.series;
 
 import org.jspecify.annotations.Nullable;
 
+import terrane.core.memory.WorkerMemory;
 import terrane.core.scan.Cells;
 import terrane.engine.memtable.SeriesTable;
 import terrane.engine.statistics.RowGroup;
@@ -66,12 +67,11 @@ public final class SliceReader implements Closeable {
         isWanted = isWanted == null ? test : isWanted.and(test);
     }
 
-    /// Into how many shares the series of a slice are worth dividing: one for each processor at
-    /// most, because each opens the slice anew.
+    /// Into how many shares the series of a slice are worth dividing: one for each thread at most,
+    /// because each opens the slice anew.
     public static int shareCount(SeriesRequest request, SeriesSlice slice) {
-        int processors = Runtime.getRuntime().availableProcessors();
         return slice.hasBlocks() && request.wantsAllSeries()
-                ? Math.clamp(slice.rowCount() / SHARE_ROWS_MIN, 1, processors)
+                ? Math.clamp(slice.rowCount() / SHARE_ROWS_MIN, 1, WorkerMemory.THREADS)
                 : 1;
     }
 

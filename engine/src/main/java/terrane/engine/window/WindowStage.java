@@ -3,6 +3,7 @@ package terrane.engine.window;
 import org.jspecify.annotations.Nullable;
 
 import terrane.core.cardinality.SeriesHash;
+import terrane.core.memory.WorkerMemory;
 import terrane.core.rows.ColumnValues;
 import terrane.core.scan.Percentile;
 import terrane.core.scan.PieceRequest;
@@ -292,7 +293,7 @@ public final class WindowStage {
     }
 
     private void checkRoom(long moreBytes) {
-        if (sizeBytes() + moreBytes > PieceWorker.BYTES_MAX) {
+        if (sizeBytes() + moreBytes > WorkerMemory.BYTES_MAX) {
             throw PieceWorker.tooLarge(Windows.PARTITION_ROWS);
         }
     }

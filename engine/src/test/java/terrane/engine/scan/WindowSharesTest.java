@@ -6,6 +6,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import terrane.core.WalOffset;
+import terrane.core.memory.WorkerMemory;
 import terrane.core.rows.ColumnValues;
 import terrane.core.rows.PackedBatch;
 import terrane.core.rows.RowBatch;
@@ -324,10 +325,12 @@ class WindowSharesTest {
                         request,
                         read,
                         RowScanner.columns(rows, read.schema()),
-                        found -> {
-                            addLines(found, lines);
-                            return 0;
-                        });
+                        new PieceWorker.Host(
+                                found -> {
+                                    addLines(found, lines);
+                                    return 0;
+                                },
+                                new WorkerMemory().newClaim()));
         for (int i = 0; i < shares.count(); i++) {
             assertThat(shares.readNext(worker)).isEmpty();
         }

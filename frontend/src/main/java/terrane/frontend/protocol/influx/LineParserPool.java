@@ -1,5 +1,6 @@
 package terrane.frontend.protocol.influx;
 
+import terrane.core.HeapLimit;
 import terrane.core.rows.RegionBatch;
 import terrane.query.plan.TableLookup;
 
@@ -9,9 +10,12 @@ import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.IntStream;
 
-/// One [FastLineParser] for each processor. Parsing needs nothing but a processor, so more parsers
-/// would only need more memory. Safe for many threads.
+/// Some [FastLineParser]s. Parsing needs nothing but a processor, so more parsers than these would
+/// only need more memory. Safe for many threads.
 public final class LineParserPool {
+    /// Each remembers series of its own. Together they take a fifth of the heap at most.
+    public static final int PARSERS = HeapLimit.threads(512L << 20);
+
     private record PooledParser(FastLineParser parser, ReentrantLock lock) {}
 
     /// A prime, because Linux gives clients even ports only.

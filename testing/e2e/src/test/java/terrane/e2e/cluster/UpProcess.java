@@ -38,8 +38,17 @@ public final class UpProcess implements AutoCloseable {
     ///
     /// @param flags more flags of `terrane up`
     public static UpProcess start(Path data, String... flags) throws IOException {
+        return start(data, List.of(), flags);
+    }
+
+    /// @param options more options of its JVM
+    public static UpProcess start(Path data, List<String> options, String... flags)
+            throws IOException {
         int offset = offset(data);
-        var command = JvmCommand.of("-Xmx1g");
+        var command =
+                JvmCommand.of(
+                        Stream.concat(Stream.of("-Xmx1g"), options.stream())
+                                .toArray(String[]::new));
         command.addAll(List.of("up", "--with-parent", "--data", data.toString()));
         command.addAll(List.of("--port-offset", Integer.toString(offset)));
         command.addAll(List.of(flags));
