@@ -71,6 +71,10 @@ final class PieceScan {
     /// To pick a last row takes about as long as to scan so many.
     private static final int PICKED_ROW_COST = 8;
 
+    /// Each thread sends its own first rows, and one thread of the frontend sorts them all. Beyond
+    /// two, a thread scans so many rows for each.
+    private static final long FIRST_ROW_COST = 200;
+
     /// The last records of a memtable are sorted faster than so many of their series are merged.
     private static final int SORTED_SERIES_MIN = 4_096;
 
@@ -502,7 +506,12 @@ final class PieceScan {
     int threadCount() {
         boolean holdsMuch = hasRanges || (request.windows().isPresent() && lastRows == null);
         int most = holdsMuch ? WorkerMemory.PLACES : WorkerMemory.THREADS;
-        return Math.clamp(Math.min(tasks.size(), rowCount / TASK_ROWS), 1, most);
+        long useful = Math.min(tasks.size(), rowCount / TASK_ROWS);
+        if (request.shape() instanceof PieceRequest.Shape.Top top) {
+            long sent = FIRST_ROW_COST * Math.max(1, top.count());
+            useful = Math.min(useful, Math.max(2, rowCount / sent));
+        }
+        return Math.clamp(useful, 1, most);
     }
 
     /// How many a thread gets if they fall into many groups, so that it needs a place.

@@ -243,8 +243,8 @@ final class WindowCalls {
 
         /// The same call with further keys.
         Call within(List<RowExpr> more) {
-            return dividedBy(Stream.concat(keys.stream(), more.stream()).toList())
-            .new Call(call, frames, sorting.order());
+            var divided = dividedBy(Stream.concat(keys.stream(), more.stream()).toList());
+            return divided.new Call(call, frames, sorting.order());
         }
 
         String typed(String value) {
