@@ -27,18 +27,20 @@ class ManyProcessorsE2E {
                             "SELECT count(*), max(v + 1) FROM m WHERE v % 2 = 0", "600000,1199999"),
                     new Case(
                             """
-                            SELECT count(*), min(v) FROM (SELECT * FROM m ORDER BY v DESC LIMIT 20000)
+                            SELECT count(*), min(v)
+                            FROM (SELECT * FROM m ORDER BY v DESC LIMIT 20000)
                             """,
                             "20000,1180000"),
                     new Case(
                             """
-                            SELECT count(*), min(n) FROM (SELECT v // 40, count(*) AS n FROM m GROUP BY 1)
+                            SELECT count(*), min(n)
+                            FROM (SELECT v // 40, count(*) AS n FROM m GROUP BY 1)
                             """,
                             "30000,40"),
                     new Case(
                             """
                             SELECT count(*), max(r)
-                            FROM (SELECT rank() OVER (PARTITION BY host ORDER BY v DESC) AS r FROM m)
+                            FROM (SELECT rank() OVER (PARTITION BY host ORDER BY v) AS r FROM m)
                             """,
                             "1200000,150000"));
 
