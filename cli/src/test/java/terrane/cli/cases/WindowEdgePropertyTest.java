@@ -150,7 +150,7 @@ class WindowEdgePropertyTest {
         var text = DateTimeFormatter.ISO_LOCAL_DATE_TIME.format(local).replace('T', ' ');
         var meant = local.atZone(zone).toInstant(); // the first, if the clocks show it twice
         var cut = time.truncatedTo(table.unit());
-        return switch (dice.below(8)) {
+        return switch (dice.below(9)) {
             case 0 -> new Constant("'" + time + "'", time);
             case 1 -> new Constant("TIMESTAMP '" + text + "'", meant);
             case 2 -> new Constant("'" + text + "'::TIMESTAMP", meant);
@@ -160,6 +160,7 @@ class WindowEdgePropertyTest {
                             "DATE '" + local.toLocalDate() + "'",
                             local.toLocalDate().atStartOfDay(zone).toInstant());
             case 5 -> new Constant(Long.toString(table.unit().between(Instant.EPOCH, cut)), cut);
+            case 6 -> new Constant("CAST('" + time + "' AS TIMESTAMPTZ)", time);
             default -> new Constant("'" + text + "'", meant);
         };
     }

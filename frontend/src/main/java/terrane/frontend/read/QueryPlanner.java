@@ -217,12 +217,43 @@ public final class QueryPlanner {
             return direct.get();
         }
         excludeDatanodesIfOff(session, excluded);
+        var shared = ofTemplate(select, session, excluded, ability);
+        if (shared.isPresent()) {
+            return shared.get();
+        }
         var analyzed = analyze(select, session);
         return fastest(
                 isDirect ? planner.limits().normalized(analyzed) : analyzed,
                 isDirect && hasIntervals,
                 excluded,
                 ability);
+    }
+
+    /// The pieces that a statement shares with those for other times. Other methods have the times
+    /// in their SQL.
+    private Optional<QueryPlan> ofTemplate(
+            Select select, Session session, Map<Method, String> excluded, ScanAbility ability)
+            throws InterruptedException {
+        if (excluded.containsKey(Method.PUSHDOWN)) {
+            return Optional.empty();
+        }
+        var tables = ReadableTables.of(cache, session.client());
+        var timed =
+                plans.analyzeTemplate(
+                        select.sql(),
+                        select.schema(),
+                        session.timeZone(),
+                        tables,
+                        session.variables());
+        if (timed.isEmpty()) {
+            return Optional.empty();
+        }
+        var normal = planner.limits().normalized(timed.get().select());
+        var ownExcluded = new HashMap<>(excluded);
+        return inScans(normal, hasIntervals, ownExcluded, ability).orElse(null)
+                        instanceof QueryPlan.Pushdown plan
+                ? timed.get().narrow(plan.select()).map(plan::with)
+                : Optional.empty();
     }
 
     /// @param mayHaveParts whether it may run as several statements
@@ -232,30 +263,39 @@ public final class QueryPlanner {
             Map<Method, String> excluded,
             ScanAbility ability)
             throws InterruptedException {
+        var plan = inScans(select, mayHaveParts, excluded, ability);
+        if (plan.isEmpty() && mayHaveParts) {
+            plan = percentilesFirst(select, excluded);
+        }
+        return plan.isPresent() ? plan.get() : inDuckDb(select, excluded, ability);
+    }
+
+    /// As pieces, or in parts for its LIMIT.
+    private Optional<QueryPlan> inScans(
+            AnalyzedSelect select,
+            boolean mayHaveParts,
+            Map<Method, String> excluded,
+            ScanAbility ability)
+            throws InterruptedException {
         excluded.remove(Method.PUSHDOWN, NEEDLESS_ROWS); // the parts have failed
         var pushdown = pushdown(select, excluded, ability);
         if (pushdown.filter(plan -> plan.select().hasOnlyFirstRows(Keyset.OFFSET_MIN))
                 .isPresent()) {
-            return pushdown.get();
+            return Optional.of(pushdown.get());
         }
         var inParts =
                 mayHaveParts && !lacksLeader(excluded)
                         ? inParts(select, excluded)
                         : Optional.<QueryPlan>empty();
         if (inParts.isEmpty()) {
-            if (pushdown.isPresent()) {
-                return pushdown.get();
-            }
-            var staged =
-                    mayHaveParts ? percentilesFirst(select, excluded) : Optional.<QueryPlan>empty();
-            return staged.isPresent() ? staged.get() : inDuckDb(select, excluded, ability);
+            return pushdown.map(QueryPlan.class::cast);
         }
         var first = pushdown.flatMap(plan -> triedBefore(inParts.get(), plan));
         if (first.isPresent()) {
-            return first.get();
+            return first;
         }
         excluded.putIfAbsent(Method.PUSHDOWN, NEEDLESS_ROWS);
-        return inParts.get();
+        return inParts;
     }
 
     /// Pieces that are mostly faster than a plan of several statements, and otherwise fail soon.

@@ -66,6 +66,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -155,13 +156,26 @@ public final class SelectPlanner {
     public AnalyzedSelect analyze(
             String sql, String schema, ZoneId zone, TableLookup tables, SessionVariables variables)
             throws InterruptedException {
+        return analyze(
+                sql, new CatalogExpansion.Scope(schema, tables, variables), zone, (_, _) -> {});
+    }
+
+    /// @param change gets the tree before it is analyzed, with its views expanded, and its tables
+    AnalyzedSelect analyze(
+            String sql,
+            CatalogExpansion.Scope scope,
+            ZoneId zone,
+            BiConsumer<JsonNode, List<TableReference>> change)
+            throws InterruptedException {
+        String schema = scope.schema();
+        var tables = scope.tables();
         return inSession(session -> {
             String text = QuerySyntax.toDuck(TqlQuery.replaceAll(sql, SelectPlanner::refuse));
             var tree = trees.parse(session, text);
             boolean isExpanded = expand(session, tree, schema, tables);
-            var scope = new CatalogExpansion.Scope(schema, tables, variables);
             var system = CatalogExpansion.expand(catalog, session, tree, scope);
-            var _ = walk(tree, schema, tables); // refuses what may not even be bound
+            // The walk also refuses what may not even be bound.
+            change.accept(tree, walk(tree, schema, tables).mentions());
             var binder = new Binder(session, functions(session), answers);
             var now = database.clock().now();
             var rules = new Rules(session, tables.dialect(), now);

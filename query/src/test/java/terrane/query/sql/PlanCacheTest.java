@@ -11,12 +11,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
+import terrane.core.scan.TimeRange;
 import terrane.core.table.Table;
 import terrane.core.table.TableName;
 import terrane.core.time.SystemClock;
 import terrane.duckdb.DuckDatabase;
 import terrane.query.plan.TableLookup;
 import terrane.query.sql.dialect.SessionVariables;
+import terrane.query.sql.template.TimedSelect;
 
 import java.nio.file.Path;
 import java.time.Instant;
@@ -128,6 +130,70 @@ class PlanCacheTest {
             assertThat(plan(sql)).as(sql).isNotSameAs(plan(sql));
         }
         assertThat(plan(range)).isSameAs(plan(range));
+    }
+
+    private Optional<TimedSelect> template(String sql, int day) throws InterruptedException {
+        String range = "$1 >= '2026-01-0%d' AND $1 < TIMESTAMP '2026-02-0%1$d'".formatted(day);
+        String filled = sql.replaceAll("([\\w.]+)@", range);
+        return plans.analyzeTemplate(
+                filled, "public", ZoneOffset.UTC, tables, new SessionVariables());
+    }
+
+    @Test
+    void statementsForOtherTimesShareAPlanAndReadTheirOwn() throws InterruptedException {
+        for (var sql :
+                List.of(
+                        "SELECT sum(n + 1) FROM t WHERE ts@",
+                        "SELECT max(m) FROM (SELECT ts AS x, n + 1 AS m FROM t) WHERE x@ AND m > 1",
+                        "SELECT max(m) FROM (SELECT * FROM (SELECT ts, n AS m FROM t)) WHERE ts@",
+                        "SELECT count(*) FROM t WHERE ts@ AND n = (SELECT max(n) FROM t WHERE ts@)",
+                        "SELECT sum(a.n) FROM t a JOIN t b USING (k) WHERE a.ts@ AND b.ts@")) {
+            var first = template(sql, 1).orElseThrow();
+            var second = template(sql, 2).orElseThrow();
+            var cut = planner.cut(second.select(), true).query().orElseThrow();
+
+            assertThat(second.select()).as(sql).isSameAs(first.select());
+            assertThat(second.narrow(cut).orElseThrow().pieces())
+                    .extracting(piece -> piece.request().rows().times())
+                    .containsOnly(new TimeRange(1_767_312_000_000L, 1_769_990_399_999L));
+        }
+    }
+
+    @Test
+    void conditionsThatDoMoreThanBoundAllTablesHaveNoTemplate() throws InterruptedException {
+        for (var sql :
+                List.of(
+                        "SELECT sum(n) FROM t WHERE ts@ OR n = 1",
+                        "SELECT sum(n) FROM t WHERE ts@ AND n = (SELECT max(n) FROM t)",
+                        "SELECT (SELECT max(n) FROM t WHERE ts@)",
+                        "SELECT sum(n) FROM t WHERE ts@ + INTERVAL 1 DAY",
+                        "SELECT sum(n) FROM t WHERE ts@ AND n > 20000000000",
+                        "SELECT n AS ts FROM t WHERE ts@",
+                        "SELECT n FROM t WHERE ts@ USING SAMPLE 5",
+                        "SELECT n FROM t TABLESAMPLE 5 WHERE ts@",
+                        "SELECT n FROM t a(ts, x, n) WHERE ts@",
+                        "SELECT 1 FROM t a LEFT JOIN t b USING (k) WHERE a.ts@ AND b.ts@",
+                        "SELECT 1 FROM t a POSITIONAL JOIN t b WHERE a.ts@ AND b.ts@",
+                        "SELECT n FROM (FROM t LIMIT 3) WHERE ts@",
+                        "WITH t AS (SELECT now() AS ts) SELECT 1 FROM t WHERE ts@",
+                        "SELECT current_user FROM t WHERE ts@",
+                        "SELECT n FROM nothing WHERE ts@")) {
+            assertThat(template(sql, 1)).as(sql).isEmpty();
+        }
+    }
+
+    @Test
+    void aTemplateEndsWithItsAgeAndWithItsTable() throws InterruptedException {
+        String sql = "SELECT sum(n + 1) FROM t WHERE ts@";
+        var first = template(sql, 1).orElseThrow().select();
+        now = now.plus(PlanCache.TEMPLATE_AGE_MAX);
+        assertThat(template(sql, 2).orElseThrow().select()).isSameAs(first);
+        now = now.plusMillis(1);
+        var second = template(sql, 3).orElseThrow().select();
+        tables = tables("DOUBLE");
+
+        assertThat(second).isNotSameAs(first);
+        assertThat(template(sql, 3).orElseThrow().select()).isNotSameAs(second);
     }
 
     @Test

@@ -7,7 +7,6 @@ import terrane.core.scan.Predicate;
 import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.core.table.TableSchema;
-import terrane.core.time.IsoTimeParser;
 import terrane.query.plan.OtherQueryException;
 import terrane.query.plan.ScanConditions;
 import terrane.query.plan.ScanConditions.Constant;
@@ -26,12 +25,7 @@ import java.util.List;
 /// WHERE host IN ('a', 'b') AND usage > 90 AND ts >= '2026-01-01' AND ts < now() - INTERVAL '1h'
 /// ```
 final class ConditionParser {
-    private static final long NANOS_PER_SECOND = 1_000_000_000L;
-
-    /// Instants whose nanoseconds fit into a `long`, with a margin.
-    private static final long SECONDS_MAX = 9_000_000_000L;
-
-    private static final String OTHER =
+    static final String OTHER =
             "it has a condition that does more than compare a column with constants of its type";
 
     private final Cursor cursor;
@@ -138,9 +132,12 @@ final class ConditionParser {
 
     private Constant constant(Column column) {
         if (column.equals(time)) {
-            var instant = instant();
-            unless(Math.abs(instant.getEpochSecond()) < SECONDS_MAX, OTHER);
-            return Constant.Time.exactly(instant);
+            var literal =
+                    cursor.at("NOW")
+                            ? new TimeLiteral.Exact(relative())
+                            : TimeLiteral.parse(cursor, scope.zone());
+            return Constant.Time.exactly(
+                    literal.instant(time.type()).orElseThrow(() -> new OtherQueryException(OTHER)));
         }
         return cursor.token().kind() == Kind.STRING
                 ? new Constant.Text(cursor.advance().text())
@@ -153,29 +150,8 @@ final class ConditionParser {
         return sign + cursor.advance().text();
     }
 
-    /// An integer is a time in the unit of the column.
-    private Instant instant() {
-        if (!cursor.token().isSymbol("-") && cursor.token().kind() != Kind.NUMBER) {
-            return cursor.following().isSymbol("(") ? call() : literal();
-        }
-        var text = number();
-        unless(text.matches("-?\\d{1,18}"), OTHER);
-        long value = Long.parseLong(text);
-        long unitsPerSecond = time.type().unitsPerSecond();
-        unless(Math.abs(value) / unitsPerSecond < SECONDS_MAX, OTHER);
-        return Instant.ofEpochSecond(
-                value / unitsPerSecond,
-                value % unitsPerSecond * (NANOS_PER_SECOND / unitsPerSecond));
-    }
-
-    /// Reads `now() - INTERVAL '1 hour'`, or `from_unixtime(…)` as Grafana writes it for MySQL.
-    private Instant call() {
-        if (cursor.accept("FROM_UNIXTIME")) {
-            var seconds = cursor.list(cursor::advance);
-            unless(seconds.size() == 1 && seconds.getFirst().kind() == Kind.NUMBER, OTHER);
-            unless(seconds.getFirst().text().matches("\\d{1,10}"), OTHER);
-            return Instant.ofEpochSecond(Long.parseLong(seconds.getFirst().text()));
-        }
+    /// Reads `now() - INTERVAL '1 hour'`.
+    private Instant relative() {
         unless(cursor.accept("NOW") && cursor.acceptSymbol("(") && cursor.acceptSymbol(")"), OTHER);
         var now = scope.now().truncatedTo(ChronoUnit.MICROS);
         if (cursor.acceptSymbol("-")) {
@@ -184,14 +160,5 @@ final class ConditionParser {
         return cursor.acceptSymbol("+")
                 ? IntervalParser.parse(cursor, false).addTo(now, 1, scope.zone())
                 : now;
-    }
-
-    private Instant literal() {
-        cursor.accept("TIMESTAMP");
-        var text = cursor.advance();
-        unless(text.kind() == Kind.STRING, OTHER);
-        unless(!cursor.acceptSymbol("::") || cursor.accept("TIMESTAMP"), OTHER);
-        return IsoTimeParser.parseInstant(text.text(), scope.zone())
-                .orElseThrow(() -> new OtherQueryException(OTHER));
     }
 }

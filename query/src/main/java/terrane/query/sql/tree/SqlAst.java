@@ -1,6 +1,7 @@
 package terrane.query.sql.tree;
 
 import terrane.core.ErrorCode;
+import terrane.core.Quoting;
 import terrane.core.TerraneException;
 import terrane.duckdb.DuckParser;
 import terrane.duckdb.DuckSession;
@@ -12,8 +13,6 @@ import tools.jackson.core.json.JsonFactory;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
-
-import java.sql.SQLException;
 
 /// Converts a SELECT to the syntax tree of DuckDB's own parser, and back.
 public final class SqlAst {
@@ -87,18 +86,15 @@ public final class SqlAst {
         return JSON.writeValueAsString(tree);
     }
 
+    /// DuckDB plans a statement with a parameter twice.
     static String text(DuckSession session, String json) throws InterruptedException {
-        return session.run(() -> scalar(session, "SELECT json_deserialize_sql(?::JSON)", json));
-    }
-
-    private static String scalar(DuckSession session, String sql, String argument)
-            throws SQLException {
-        try (var statement = session.connection().prepareStatement(sql)) {
-            statement.setString(1, argument);
-            try (var result = statement.executeQuery()) {
+        String sql = "SELECT json_deserialize_sql(%s) AS text".formatted(Quoting.text(json));
+        return session.run(() -> {
+            try (var statement = session.statement();
+                    var result = statement.executeQuery(sql)) {
                 result.next();
                 return result.getString(1);
             }
-        }
+        });
     }
 }
