@@ -14,8 +14,8 @@ import terrane.query.sql.tree.RelationNode;
 import tools.jackson.databind.JsonNode;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 /// that all its tables are read for one range of time.
 public final class TimeConditions {
     private final List<TableReference> mentions;
-    private final Map<TableReference, Set<Bound>> bounds = new IdentityHashMap<>();
+    private final Map<TableReference, Set<Bound>> bounds = new HashMap<>();
 
     private TimeConditions(List<TableReference> mentions) {
         this.mentions = mentions;
