@@ -1,7 +1,5 @@
 package terrane.query.sql;
 
-import org.jspecify.annotations.Nullable;
-
 import terrane.core.ErrorCode;
 import terrane.core.FormatLevel;
 import terrane.core.TerraneException;
@@ -82,7 +80,6 @@ public final class SelectPlanner {
     private final SystemCatalog catalog = new SystemCatalog();
     private final Binder.Answers answers = new Binder.Answers();
     private final KnownTrees trees = new KnownTrees();
-    private volatile @Nullable FunctionKinds functions;
 
     /// For a cluster of the current format level.
     public SelectPlanner(DuckDatabase database) {
@@ -176,7 +173,7 @@ public final class SelectPlanner {
             var system = CatalogExpansion.expand(catalog, session, tree, scope);
             // The walk also refuses what may not even be bound.
             change.accept(tree, walk(tree, schema, tables).mentions());
-            var binder = new Binder(session, functions(session), answers);
+            var binder = new Binder(session, FunctionKinds.of(session), answers);
             var now = database.clock().now();
             var rules = new Rules(session, tables.dialect(), now);
             var analysis =
@@ -249,7 +246,7 @@ public final class SelectPlanner {
                     new StatementDistributor(
                             plan.scans().getFirst(),
                             session,
-                            new Binder(session, functions(session), answers),
+                            new Binder(session, FunctionKinds.of(session), answers),
                             new QueryDescriber(session, trees, plan.scans()));
             return new ParsedQuery<>(Optional.of(distributor.distribute(plan.sql())), "");
         } catch (Binder.Interrupted e) {
@@ -319,7 +316,7 @@ public final class SelectPlanner {
             throws InterruptedException {
         try {
             return inSession(session -> {
-                var binder = new Binder(session, functions(session), answers);
+                var binder = new Binder(session, FunctionKinds.of(session), answers);
                 var cutter =
                         new SelectCutter(
                                 session,
@@ -372,7 +369,8 @@ public final class SelectPlanner {
 
     /// Lets a step of planning ask DuckDB's binder.
     <T> T bind(Function<Binder, T> step) throws InterruptedException {
-        return inSession(session -> step.apply(new Binder(session, functions(session), answers)));
+        return inSession(
+                session -> step.apply(new Binder(session, FunctionKinds.of(session), answers)));
     }
 
     /// The same for a step that describes queries over some scans.
@@ -380,7 +378,7 @@ public final class SelectPlanner {
             throws InterruptedException {
         return inSession(session ->
                 step.apply(
-                        new Binder(session, functions(session), answers),
+                        new Binder(session, FunctionKinds.of(session), answers),
                         new QueryDescriber(session, trees, scans)));
     }
 
@@ -410,17 +408,8 @@ public final class SelectPlanner {
         var plan = plan(query.sql(), query.schema(), query.zone(), query.tables());
         var columns = columns(plan);
         try (var session = database.session(database.clock().nanosAfter(TIMEOUT))) {
-            return new FlowPlanner(session, functions(session), query).plan(plan, columns);
+            return new FlowPlanner(session, FunctionKinds.of(session), query).plan(plan, columns);
         }
-    }
-
-    private FunctionKinds functions(DuckSession session) throws InterruptedException {
-        var known = functions;
-        if (known == null) {
-            known = session.run(() -> FunctionKinds.read(session));
-            functions = known;
-        }
-        return known;
     }
 
     /// Within a step: also makes the relations, empty.

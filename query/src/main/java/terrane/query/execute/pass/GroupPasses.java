@@ -1,7 +1,5 @@
 package terrane.query.execute.pass;
 
-import org.jspecify.annotations.Nullable;
-
 import terrane.core.TerraneException;
 import terrane.duckdb.DuckSession;
 import terrane.query.execute.QueryDescriber;
@@ -26,7 +24,6 @@ import java.util.function.Function;
 /// values than DuckDB has memory for (decision 0133). For frontends and datanodes; thread-safe.
 public final class GroupPasses {
     private final KnownTrees trees = new KnownTrees();
-    private volatile @Nullable FunctionKinds functions;
 
     /// @param sql as DuckDB has printed it. Its relations exist, and this reads each no more often
     ///   than it would
@@ -64,7 +61,7 @@ public final class GroupPasses {
 
     private String rewrite(DuckSession session, String sql, long memoryBytes, boolean storesCommon)
             throws InterruptedException {
-        var kinds = functions(session);
+        var kinds = FunctionKinds.of(session);
         var describer = new QueryDescriber(session, trees, List.of());
         Function<QueryNode, List<ResultColumn>> columns = query -> describer.columns(query.copy());
         var root = QueryNode.of(SqlAst.query(session, sql));
@@ -120,14 +117,5 @@ public final class GroupPasses {
         } catch (InterruptedException e) {
             throw new Binder.Interrupted(e);
         }
-    }
-
-    private FunctionKinds functions(DuckSession session) throws InterruptedException {
-        var known = functions;
-        if (known == null) {
-            known = session.run(() -> FunctionKinds.read(session));
-            functions = known;
-        }
-        return known;
     }
 }

@@ -1,5 +1,7 @@
 package terrane.query.sql.tree;
 
+import org.jspecify.annotations.Nullable;
+
 import terrane.duckdb.DuckSession;
 import terrane.query.sql.analyze.TableReference;
 
@@ -42,8 +44,19 @@ public record FunctionKinds(
             FROM duckdb_functions() WHERE function_type NOT LIKE 'table%' GROUP BY 1
             """;
 
-    /// Within a step; takes some milliseconds.
-    public static FunctionKinds read(DuckSession session) throws SQLException {
+    private static volatile @Nullable FunctionKinds known;
+
+    /// Every DuckDB of a process has the same. The first call takes a fifth of a second.
+    public static FunctionKinds of(DuckSession session) throws InterruptedException {
+        var kinds = known;
+        if (kinds == null) {
+            kinds = session.run(() -> read(session));
+            known = kinds;
+        }
+        return kinds;
+    }
+
+    private static FunctionKinds read(DuckSession session) throws SQLException {
         var aggregates = new HashSet<String>();
         var parameters = new HashMap<String, List<List<String>>>();
         var pure = new HashSet<String>();

@@ -16,7 +16,7 @@ class FunctionKindsTest {
         var limits = new DuckDatabase.Limits(folder, 128L << 20, 1);
         try (var database = DuckDatabase.open(limits, new SystemClock());
                 var session = database.session()) {
-            var pure = session.run(() -> FunctionKinds.read(session)).pure();
+            var pure = FunctionKinds.of(session).pure();
             assertThat(pure)
                     .contains("nullif", "if", "split_part", "date_add", "fdiv", "fmod")
                     .contains("days_in_month", "list_max", "array_pop_back", "round_even")
