@@ -188,7 +188,7 @@ class CalendarPropertyTest {
     void statementsHaveTheRowsOfDuckDb(CaseCluster cluster) throws Exception {
         try (var session = cluster.open("calendar_statements")) {
             fill(session);
-            int rounds = Dice.rounds(300);
+            int rounds = Dice.rounds(120);
             int answered = 0;
             for (int round = 0; round < rounds; round++) {
                 String query =

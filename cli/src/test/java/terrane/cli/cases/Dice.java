@@ -23,7 +23,7 @@ final class Dice {
 
     static int rounds(int usual) {
         return usual
-                * Integer.getInteger("terrane.rounds", Boolean.getBoolean("terrane.soak") ? 3 : 1);
+                * Integer.getInteger("terrane.rounds", Boolean.getBoolean("terrane.soak") ? 10 : 1);
     }
 
     <T> T pick(List<T> choices) {

@@ -86,7 +86,7 @@ class JoinedWindowPropertyTest {
 
     @Test
     void randomStatementsAreDuckDbs() throws Exception {
-        for (int round = 0; round < Dice.rounds(200); round++) {
+        for (int round = 0; round < Dice.rounds(80); round++) {
             String inner =
                     "SELECT s.owner, a.ts, %s AS x, %s AS y FROM %s WHERE %s"
                             .formatted(

@@ -101,7 +101,7 @@ class LabelPushdownPropertyTest {
     void labelsGiveWhatTagsGive(CaseCluster cluster) throws Exception {
         try (var session = cluster.open("label_pushdown_property")) {
             fill(session);
-            for (int round = 0; round < Dice.rounds(80); round++) {
+            for (int round = 0; round < Dice.rounds(40); round++) {
                 var query = expand(QUERIES.get(round % QUERIES.size()));
                 var expected =
                         run(session, "SET direct_scan = false; " + query.replace("$T", "plain"));

@@ -47,7 +47,7 @@ class LookupPropertyTest {
     @Test
     void joinsHaveTheAnswersOfDuckDb(CaseCluster cluster) throws Exception {
         try (var session = open(cluster, "lookup_joins", 9)) {
-            for (int round = 0; round < Dice.rounds(90); round++) {
+            for (int round = 0; round < Dice.rounds(45); round++) {
                 check(session, select(join(), "a.v", "s.w"));
             }
         }

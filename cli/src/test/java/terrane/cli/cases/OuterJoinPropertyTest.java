@@ -136,7 +136,7 @@ class OuterJoinPropertyTest {
 
     @Test
     void randomStatementsAreDuckDbs() throws Exception {
-        for (int round = 0; round < Dice.rounds(250); round++) {
+        for (int round = 0; round < Dice.rounds(80); round++) {
             String rest = " FROM " + from() + " WHERE %s ";
             String key =
                     dice.pick(

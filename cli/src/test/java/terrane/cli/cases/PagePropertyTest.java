@@ -12,7 +12,7 @@ import java.util.List;
 /// A random page of sorted rows is the one that DuckDB finds by sorting the whole table.
 @ExtendWith(CaseCluster.Shared.class)
 class PagePropertyTest {
-    private static final int QUERIES = 40;
+    private static final int QUERIES = 20;
     private static final int ROWS = 50_000;
 
     private static final List<String> KEYS =

@@ -86,7 +86,7 @@ class PivotPropertyTest {
 
     @Test
     void randomStatementsAreDuckDbs() throws Exception {
-        for (int round = 0; round < Dice.rounds(40); round++) {
+        for (int round = 0; round < Dice.rounds(20); round++) {
             String source =
                     dice.pick("t", "named", "(FROM t WHERE v > 20)", "(FROM t, (SELECT 1))");
             int count = dice.pick(List.of(1, 4, 20, 21));

@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 @ExtendWith(CaseCluster.Shared.class)
 class PushdownPropertyTest {
     private static final int TABLES = 4;
-    private static final int QUERIES = 360;
+    private static final int QUERIES = 180;
     private static final String IN_DUCKDB = "SET direct_scan = false; ";
     private static final Pattern NEGATIVE_ZERO = Pattern.compile("-0\\.0 ");
 

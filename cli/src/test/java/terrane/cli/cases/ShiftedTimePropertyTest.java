@@ -114,7 +114,7 @@ class ShiftedTimePropertyTest {
     @Test
     void narrowedScansFindAllRows(CaseCluster cluster) throws IOException, InterruptedException {
         var failures = new ArrayList<String>();
-        int rounds = Dice.rounds(500);
+        int rounds = Dice.rounds(150);
         int compared = 0;
         try (var session = cluster.open("shifted_time_property")) {
             for (int digits : List.of(0, 9)) {

@@ -92,7 +92,7 @@ class SubqueryMergePropertyTest {
 
     @Test
     void randomStatementsAreDuckDbs() throws Exception {
-        for (int round = 0; round < Dice.rounds(150); round++) {
+        for (int round = 0; round < Dice.rounds(60); round++) {
             String view = dice.pick(VIEWS).replace("$", dice.pick("t", "metric", "named"));
             String from =
                     dice.pick(

@@ -58,7 +58,7 @@ class TimeJoinPropertyTest {
     void joinsHaveTheAnswersOfDuckDb(int dense, int sparse, CaseCluster cluster) throws Exception {
         try (var session = open(cluster, "time_joins", dense, sparse)) {
             session.execute("SET time_zone = '%s'".formatted(dice.pick(Dice.ZONES)));
-            int rounds = Dice.rounds(45);
+            int rounds = Dice.rounds(20);
             int cut = 0;
             for (int round = 0; round < rounds; round++) {
                 String query =

@@ -160,7 +160,7 @@ class UnionPropertyTest {
 
     @Test
     void randomStatementsAreDuckDbs() throws Exception {
-        for (int round = 0; round < Dice.rounds(120); round++) {
+        for (int round = 0; round < Dice.rounds(50); round++) {
             String union = dice.pick(dice.pick(List.of(UNIONS, UNIONS, ODD_UNIONS)));
             String from =
                     dice.pick(

@@ -68,7 +68,7 @@ import java.util.stream.Collectors;
 /// [RegionModel]. This covers every merge mode, column type, kind of condition and combination of
 /// files and memtables.
 class RegionScannerTest {
-    private static final int SEEDS = 40;
+    private static final int SEEDS = Boolean.getBoolean("terrane.soak") ? 200 : 20;
 
     /// For tests that ask DuckDB several times in each step.
     private static final int SLOW_SEEDS = Boolean.getBoolean("terrane.soak") ? 200 : 10;

@@ -30,6 +30,8 @@ import java.util.Random;
 /// Compares statements whose joins are merged with the same statements in DuckDB alone.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class MergeJoinsTest {
+    private static final int JOINS = Boolean.getBoolean("terrane.soak") ? 100 : 12;
+
     private static final String MERGED = "the frontend merges a join by time";
 
     private DuckDatabase database;
@@ -72,7 +74,7 @@ class MergeJoinsTest {
     void randomJoinsAgreeWithDuckDb(int seed) throws Exception {
         var random = new Random(seed);
         try (var query = new Query(seed)) {
-            for (int i = 0; i < 25; i++) {
+            for (int i = 0; i < JOINS; i++) {
                 String sql = randomJoin(random);
                 assertThat(query.compare(sql)).as(sql).containsExactly(MERGED);
             }
@@ -131,7 +133,7 @@ class MergeJoinsTest {
     void joinsByADistanceAgreeWithDuckDb(int seed) throws Exception {
         var random = new Random(seed);
         try (var query = new Query(seed)) {
-            for (int i = 0; i < 30; i++) {
+            for (int i = 0; i < JOINS; i++) {
                 String kind = pick(random, "", "", "LEFT", "RIGHT", "SEMI", "ANTI");
                 var sides = pick(random, "l r", "l m", "m r", "m n", "m n").split(" ", -1);
                 String left = sides[0];

@@ -47,6 +47,7 @@ import java.util.stream.IntStream;
 /// DuckDB. Both ways must have the same result.
 class DistributedSelectTest {
     private static final int DATANODES = 3;
+    private static final int SEEDS = Boolean.getBoolean("terrane.soak") ? 1_000 : 100;
     private static final Object NULL = Optional.empty();
 
     private static final String TABLE =
@@ -408,7 +409,7 @@ class DistributedSelectTest {
     @Test
     void randomQueriesHaveTheSameResultWholeAndDivided() throws Exception {
         int[] counts = new int[3];
-        for (int seed = 0; seed < 250; seed++) {
+        for (int seed = 0; seed < SEEDS; seed++) {
             String sql = randomQuery(new Random(seed));
             var plan = plan(sql);
             var select = planner.distribute(plan).query();
@@ -417,6 +418,8 @@ class DistributedSelectTest {
             }
             counts[select.map(query -> isPartial(query) ? 1 : 2).orElse(0)]++;
         }
-        assertThat(Arrays.stream(counts).boxed()).as("none, partial, whole").allMatch(n -> n > 20);
+        assertThat(Arrays.stream(counts).boxed())
+                .as("none, partial, whole")
+                .allMatch(n -> n > SEEDS / 12);
     }
 }
