@@ -103,7 +103,7 @@ class BucketPropertyTest {
             for (int step = half; step < Dice.rounds(all.size()); step += 2) {
                 String query = sql(all.get(step % all.size()));
                 if (step % all.size() < SMALL.size()) {
-                    assertThat(session.rowsSent(query))
+                    assertThat(session.rowsOfPieces(query))
                             .as("%s with %s", query, dice)
                             .isBetween(1L, 8_000L);
                 }

@@ -222,14 +222,23 @@ final class CaseSession implements AutoCloseable {
         return answer.rows().stream().map(row -> row.replace("-nan", "nan")).toList();
     }
 
-    /// How many rows the regions have sent for a query; -1 unless it is cut.
+    /// How many rows the regions have sent for a query, which must be cut.
+    long rowsOfPieces(String query) throws IOException, InterruptedException {
+        var rows = runOnce("EXPLAIN ANALYZE " + query).rows();
+        assertThat(rows.getFirst()).as("%s: %s", query, rows).contains("| PUSHDOWN |");
+        return rowsSent(rows);
+    }
+
+    /// The same; -1 unless it is cut.
     long rowsSent(String query) throws IOException, InterruptedException {
         var rows = runOnce("EXPLAIN ANALYZE " + query).rows();
-        return rows.getFirst().contains("| PUSHDOWN |")
-                ? rows.stream()
-                        .skip(1)
-                        .mapToLong(row -> Long.parseLong(row.split("\\|", -1)[8].strip()))
-                        .sum()
-                : -1;
+        return rows.getFirst().contains("| PUSHDOWN |") ? rowsSent(rows) : -1;
+    }
+
+    private static long rowsSent(List<String> explained) {
+        return explained.stream()
+                .skip(1)
+                .mapToLong(row -> Long.parseLong(row.split("\\|", -1)[8].strip()))
+                .sum();
     }
 }

@@ -28,6 +28,12 @@ class TimeTemplatePropertyTest {
             k, median(v) FROM $t WHERE ts@ GROUP BY k
             ts, k, max(v) RANGE '2d' FROM $t WHERE ts@ ALIGN '1d' BY (k)
             max(w) FROM (SELECT ts AS at_time, v + 1 AS w FROM $t WHERE v > 3) s WHERE s.at_time@
+            date_bin('1 day', ts) AS ts, sum(v + 1) FROM $t WHERE ts@ GROUP BY 1
+            ts + INTERVAL 1 DAY AS ts, v FROM $t WHERE ts@
+            owner, sum(v) FROM $t JOIN owners USING (k) WHERE ts@ GROUP BY 1
+            o.owner, max(v) FROM $t a LEFT JOIN owners o ON a.k = o.k WHERE a.ts@ GROUP BY 1
+            count(*) FROM $t WHERE ts@ AND k IN (SELECT k FROM owners)
+            sum(v) FROM $t a ASOF JOIN owners o ON a.k = o.k AND ts >= since WHERE ts@
             k, sum(w) FROM shown WHERE moment@ GROUP BY k
             count(*) FROM $t WHERE ts@ AND v > (SELECT avg(v) FROM $t WHERE ts@)
             sum(v) FROM (SELECT v FROM $t WHERE ts@ UNION ALL SELECT v FROM t0 WHERE ts@)
@@ -50,6 +56,8 @@ class TimeTemplatePropertyTest {
             sum(v) FROM (SELECT * REPLACE (ts + INTERVAL 1 DAY AS ts) FROM $t) WHERE ts@
             sum(v) FROM (SELECT ts + INTERVAL 1 DAY AS ts, v FROM $t) WHERE ts@
             count(*) FROM (VALUES ('a'), ('b')) x(k) LEFT JOIN $t b ON x.k = b.k WHERE b.ts@
+            count(*), count(v) FROM owners LEFT JOIN $t USING (k) WHERE ts@
+            count(*) FROM $t JOIN owners USING (k) WHERE since@
             sum(b.v) FROM (SELECT ts + INTERVAL 1 DAY AS ts FROM $t WHERE ts@) a \
             ASOF JOIN $t b ON a.ts >= b.ts WHERE b.ts@
             """
@@ -65,6 +73,8 @@ class TimeTemplatePropertyTest {
         var _ = EdgeTable.createAll(session, new Dice());
         session.execute(
                 """
+                CREATE TABLE owners (k STRING, since TIMESTAMP TIME INDEX, owner STRING);
+                INSERT INTO owners VALUES ('a', '1960-01-01', 'x'), ('q', '2025-03-09', 'y');
                 CREATE VIEW shown AS SELECT k, ts AS moment, v * 2 AS w FROM t6 WHERE v % 5 > 0;
                 CREATE TABLE phy (ts TIMESTAMP TIME INDEX, v DOUBLE) ENGINE = metric
                   WITH (physical_metric_table = '');

@@ -21,7 +21,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -57,10 +56,10 @@ public final class PlanCache {
     private record Key(String sql, String schema, ZoneId zone, boolean isTemplate) {}
 
     /// @param select empty for a template whose statements need plans of their own
-    /// @param bounds of a template
+    /// @param conditions that a template has lost
     private record Entry(
             Optional<AnalyzedSelect> select,
-            Set<TimeTemplate.Bound> bounds,
+            TimeConditions.Found conditions,
             List<RecordedLookup.Answer> answers,
             Instant planned,
             long sizeBytes) {
@@ -108,7 +107,11 @@ public final class PlanCache {
             put(
                     key,
                     new Entry(
-                            Optional.of(select), Set.of(), answers.get(), clock.instant(), bytes));
+                            Optional.of(select),
+                            TimeConditions.Found.NOTHING,
+                            answers.get(),
+                            clock.instant(),
+                            bytes));
         }
         return select;
     }
@@ -129,14 +132,14 @@ public final class PlanCache {
             entry = planTemplate(key, tables, variables);
             put(key, entry);
         }
-        var bounds = entry.bounds();
-        return entry.select().map(select -> new TimedSelect(select, bounds, template));
+        var conditions = entry.conditions();
+        return entry.select().map(select -> new TimedSelect(select, conditions, template));
     }
 
     private Entry planTemplate(Key key, TableLookup tables, SessionVariables variables)
             throws InterruptedException {
         var recorded = new RecordedLookup(tables);
-        var bounds = new AtomicReference<Set<TimeTemplate.Bound>>(Set.of());
+        var found = new AtomicReference<>(TimeConditions.Found.NOTHING);
         Optional<AnalyzedSelect> select;
         try {
             select =
@@ -146,7 +149,7 @@ public final class PlanCache {
                                     new CatalogExpansion.Scope(key.schema(), recorded, variables),
                                     key.zone(),
                                     (tree, mentions) ->
-                                            bounds.set(TimeConditions.remove(tree, mentions))));
+                                            found.set(TimeConditions.remove(tree, mentions))));
         } catch (OtherQueryException | TerraneException.Rejected e) {
             select = Optional.empty(); // a mistake is reported of the statement as it is written
         }
@@ -154,7 +157,7 @@ public final class PlanCache {
         select = select.filter(each -> each.isRepeatable() && answers.isPresent());
         return new Entry(
                 select,
-                Objects.requireNonNull(bounds.get()),
+                Objects.requireNonNull(found.get()),
                 answers.orElse(List.of()),
                 clock.instant(),
                 ENTRY_BYTES

@@ -144,6 +144,7 @@ class PlanCacheTest {
         for (var sql :
                 List.of(
                         "SELECT sum(n + 1) FROM t WHERE ts@",
+                        "SELECT date_bin('1m', ts) AS ts, sum(n + 1) FROM t WHERE ts@ GROUP BY 1",
                         "SELECT max(m) FROM (SELECT ts AS x, n + 1 AS m FROM t) WHERE x@ AND m > 1",
                         "SELECT max(m) FROM (SELECT * FROM (SELECT ts, n AS m FROM t)) WHERE ts@",
                         "SELECT count(*) FROM t WHERE ts@ AND n = (SELECT max(n) FROM t WHERE ts@)",
@@ -160,6 +161,27 @@ class PlanCacheTest {
     }
 
     @Test
+    void aTableThatDescribesTheSeriesStaysWhole() throws InterruptedException {
+        var cluster = new Cluster();
+        cluster.create(
+                "CREATE TABLE t (k STRING, j STRING, ts TIMESTAMP TIME INDEX, n INT, PRIMARY KEY"
+                    + " (k, j))");
+        cluster.create("CREATE TABLE d (k STRING PRIMARY KEY, since TIMESTAMP TIME INDEX, o INT)");
+        tables = cluster.tables();
+        String join = "SELECT o, sum(n) FROM t JOIN d USING (k) WHERE %s GROUP BY o";
+
+        var timed = template(join.formatted("ts@"), 1).orElseThrow();
+        var cut = planner.cut(timed.select(), true).query().orElseThrow();
+
+        assertThat(timed.narrow(cut).orElseThrow().pieces())
+                .hasSizeGreaterThan(1)
+                .allMatch(piece ->
+                        piece.request().rows().times().equals(TimeRange.ALL)
+                                == piece.table().name().table().equals("d"));
+        assertThat(template(join.formatted("since@"), 1)).isEmpty();
+    }
+
+    @Test
     void conditionsThatDoMoreThanBoundAllTablesHaveNoTemplate() throws InterruptedException {
         for (var sql :
                 List.of(
@@ -168,7 +190,8 @@ class PlanCacheTest {
                         "SELECT (SELECT max(n) FROM t WHERE ts@)",
                         "SELECT sum(n) FROM t WHERE ts@ + INTERVAL 1 DAY",
                         "SELECT sum(n) FROM t WHERE ts@ AND n > 20000000000",
-                        "SELECT n AS ts FROM t WHERE ts@",
+                        "SELECT 1 FROM t a JOIN t b USING (k) WHERE ts@",
+                        "SELECT 1 FROM t a JOIN t b USING (k) WHERE a.ts@",
                         "SELECT n FROM t WHERE ts@ USING SAMPLE 5",
                         "SELECT n FROM t TABLESAMPLE 5 WHERE ts@",
                         "SELECT n FROM t a(ts, x, n) WHERE ts@",

@@ -2,7 +2,9 @@ package terrane.query.sql.template;
 
 import static terrane.query.plan.OtherQueryException.unless;
 
+import terrane.core.TableId;
 import terrane.core.partition.PartitionExpr.Operator;
+import terrane.core.table.Table;
 import terrane.query.plan.OtherQueryException;
 import terrane.query.sql.analyze.TableReference;
 import terrane.query.sql.narrow.TimeBounds;
@@ -20,13 +22,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Takes the comparisons with markers out of the tree of a [TimeTemplate], if they say no more than
-/// that all its tables are read for one range of time.
+/// that its tables of readings are read for one range of time.
 public final class TimeConditions {
     private final List<TableReference> mentions;
     private final Map<TableReference, Set<Bound>> bounds = new HashMap<>();
+
+    /// @param bounds hold for each mention of a table, but for those of the whole ones
+    /// @param wholeTables describe series, and have no condition on their time
+    public record Found(Set<Bound> bounds, Set<TableId> wholeTables) {
+        public static final Found NOTHING = new Found(Set.of(), Set.of());
+    }
 
     private TimeConditions(List<TableReference> mentions) {
         this.mentions = mentions;
@@ -34,9 +43,8 @@ public final class TimeConditions {
 
     /// @param tree with its views expanded, and not analyzed yet
     /// @param mentions all in the tree
-    /// @return what holds for each of them
     /// @throws OtherQueryException otherwise; the tree is then of no use
-    public static Set<Bound> remove(JsonNode tree, List<TableReference> mentions) {
+    public static Found remove(JsonNode tree, List<TableReference> mentions) {
         var conditions = new TimeConditions(mentions);
         var selects = QueryNode.within(tree);
         // The heading of a subquery there would have the condition.
@@ -44,10 +52,44 @@ public final class TimeConditions {
                 selects.stream().noneMatch(each -> hasMarker(each.node().path("select_list"))),
                 "a column has a time");
         selects.forEach(conditions::remove);
-        var all = mentions.stream().map(conditions.bounds::get).distinct().toList();
         unless(!hasMarker(tree), "a time bounds no table");
-        unless(all.size() == 1 && all.getFirst() != null, "its tables have different times");
-        return Set.copyOf(all.getFirst());
+        return conditions.found();
+    }
+
+    /// A table with fewer tags counts as the small side of a join, whatever the times are.
+    private Found found() {
+        var distinct = Set.copyOf(bounds.values());
+        unless(distinct.size() == 1, "its tables have different times");
+        long tagsMin =
+                bounds.keySet().stream()
+                        .mapToLong(each -> tagCount(table(each)))
+                        .min()
+                        .orElseThrow();
+        var whole =
+                mentions.stream()
+                        .filter(each -> !bounds.containsKey(each))
+                        .map(TimeConditions::table)
+                        .toList();
+        unless(
+                whole.stream().allMatch(each -> tagCount(each) < tagsMin),
+                "it reads all readings of a table");
+        return new Found(
+                Set.copyOf(distinct.iterator().next()),
+                whole.stream().map(Table::id).collect(Collectors.toUnmodifiableSet()));
+    }
+
+    private static Table table(TableReference mention) {
+        if (mention.source instanceof TableReference.Source.Stored(var table)) {
+            return table;
+        }
+        throw new OtherQueryException("it reads something else than stored tables");
+    }
+
+    /// Logical tables share their pieces' table, so that none of them may stay whole.
+    private static long tagCount(Table table) {
+        return table.isLogical() || table.isPhysical()
+                ? Long.MAX_VALUE
+                : table.schema().tags().size();
     }
 
     private static boolean hasMarker(JsonNode node) {
@@ -104,9 +146,6 @@ public final class TimeConditions {
         var mention =
                 Optional.of(column)
                         .filter(each -> each.is(Expr.Kind.COLUMN_REF))
-                        .filter(each ->
-                                each.path().size() > 1
-                                        || item(select, each.path().getLast()).isEmpty())
                         .flatMap(each -> tableOfTime(select.from(), each.path()));
         mention.ifPresent(table -> {
             var own = bounds.computeIfAbsent(table, _ -> new HashSet<>());
@@ -123,19 +162,14 @@ public final class TimeConditions {
                 .map(marker -> new Bound(operator, marker));
     }
 
-    /// The item of a SELECT that has a name as its alias.
-    private static Optional<Expr> item(QueryNode select, String name) {
-        return select.items().stream()
-                .filter(item -> item.alias().filter(name::equalsIgnoreCase).isPresent())
-                .findFirst();
-    }
-
     /// The table of which a column is the time index, if to filter it is to filter the relation.
     private Optional<TableReference> tableOfTime(RelationNode from, List<String> path) {
         var named =
                 from.withParts()
                         .filter(each ->
-                                path.size() == 1 || each.name().equalsIgnoreCase(path.getFirst()))
+                                path.size() == 1
+                                        ? mayHave(each, path.getFirst())
+                                        : each.name().equalsIgnoreCase(path.getFirst()))
                         .toList();
         if (path.size() > 2 || named.size() != 1 || !keeps(from, named.getFirst())) {
             return Optional.empty();
@@ -144,15 +178,19 @@ public final class TimeConditions {
         if (relation.kind() == RelationNode.Kind.SUBQUERY) {
             return tableOfTime(relation.query(), path.getLast());
         }
-        return mentions.stream()
-                .filter(mention -> mention.standsAt(relation.node()))
-                .filter(mention ->
-                        mention.source instanceof TableReference.Source.Stored(var table)
-                                && table.schema()
-                                        .timeIndex()
-                                        .name()
-                                        .equalsIgnoreCase(path.getLast()))
-                .findFirst();
+        return mentionAt(relation)
+                .filter(each ->
+                        table(each).schema().timeIndex().name().equalsIgnoreCase(path.getLast()));
+    }
+
+    /// Only the columns of tables are known.
+    private boolean mayHave(RelationNode relation, String column) {
+        return relation.kind() != RelationNode.Kind.JOIN
+                && mentionAt(relation).map(each -> each.hasColumn(column)).orElse(true);
+    }
+
+    private Optional<TableReference> mentionAt(RelationNode relation) {
+        return mentions.stream().filter(each -> each.standsAt(relation.node())).findFirst();
     }
 
     /// The same for a column of a view or subquery that only filters and computes rows.

@@ -1,24 +1,28 @@
 package terrane.query.sql.template;
 
 import terrane.core.scan.ScanRequest;
+import terrane.core.scan.TimeRange;
 import terrane.query.plan.CutSelect;
 import terrane.query.sql.AnalyzedSelect;
 
 import java.util.ArrayList;
 import java.util.Optional;
-import java.util.Set;
 
 /// A statement as a SELECT that other statements share, and the times for which it is read.
 ///
 /// @param select without its conditions on the time
 public record TimedSelect(
-        AnalyzedSelect select, Set<TimeTemplate.Bound> bounds, TimeTemplate template) {
+        AnalyzedSelect select, TimeConditions.Found conditions, TimeTemplate template) {
     /// @param cut of the [#select]
     /// @return a cut of the statement; empty if that needs a plan of its own
     public Optional<CutSelect> narrow(CutSelect cut) {
         var pieces = new ArrayList<CutSelect.Piece>();
         for (var piece : cut.pieces()) {
-            var times = template.range(bounds, piece.table().schema().timeIndex());
+            var times =
+                    conditions.wholeTables().contains(piece.table().id())
+                            ? Optional.of(TimeRange.ALL)
+                            : template.range(
+                                    conditions.bounds(), piece.table().schema().timeIndex());
             // Within a short range, a plan of its own would not search for times.
             if (times.isEmpty()
                     || piece.givens().stream()
