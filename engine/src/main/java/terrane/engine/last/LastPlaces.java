@@ -70,6 +70,10 @@ final class LastPlaces {
         return sources[partition] != NONE && times[partition] >= time;
     }
 
+    int source(int partition) {
+        return sources[partition];
+    }
+
     boolean hasRowAfter(int partition, long time) {
         return sources[partition] != NONE && times[partition] > time;
     }

@@ -258,8 +258,15 @@ final class LastRowTable implements LastPlaces.Ages {
                 .filter(partition -> places.hasRowSince(partition, times.from()));
     }
 
+    /// Those of files that the query lacks do not count: they may have expired, or been deleted.
     boolean hasMoreThan(long count) {
-        return partitions.count() > count && present().limit(count + 1).count() > count;
+        var places = Objects.requireNonNull(ofAll);
+        return partitions.count() > count
+                && present()
+                                .filter(partition -> !isMissing(places.source(partition)))
+                                .limit(count + 1)
+                                .count()
+                        > count;
     }
 
     /// See [PartitionNumbers#hash].

@@ -1,6 +1,7 @@
 package terrane.engine.last;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -109,6 +110,16 @@ class LastRowSearchTest {
         step++;
         check(fileOfNewDevices(1_000), TimeRange.ALL);
         assertThat(sureCount).isEqualTo(13_000);
+    }
+
+    @Test
+    void devicesOfExpiredFilesDoNotMakeItRefuse() throws Exception {
+        step = 1;
+        var many = fileOfNewDevices(5_000);
+        assertThatThrownBy(() -> find(many, TimeRange.ALL, LastRowPiece.FEW))
+                .hasMessageContaining(LastRowPiece.MANY);
+        step++;
+        assertThat(find(fileOfNewDevices(100), TimeRange.ALL, LastRowPiece.FEW)).isPresent();
     }
 
     /// As if all earlier files had expired.
@@ -232,7 +243,12 @@ class LastRowSearchTest {
 
     private Optional<LastRowSearch.Found> find(Snapshot snapshot, TimeRange times)
             throws Exception {
-        var rows = new ScanRequest(List.of(1, 2, 3), times, List.of(), ScanRequest.NO_LIMIT);
+        return find(snapshot, times, ScanRequest.NO_LIMIT);
+    }
+
+    private Optional<LastRowSearch.Found> find(Snapshot snapshot, TimeRange times, long limit)
+            throws Exception {
+        var rows = new ScanRequest(List.of(1, 2, 3), times, List.of(), limit);
         var newest =
                 new PieceRequest.Shape.Top(
                         List.of(new PieceRequest.SortKey(new RowExpr.Stored(2), true, true)), 1);
