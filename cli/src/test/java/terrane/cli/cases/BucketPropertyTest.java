@@ -2,6 +2,7 @@ package terrane.cli.cases;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -114,6 +115,32 @@ class BucketPropertyTest {
                     "ADMIN flush_table('t'); ALTER TABLE t SPLIT PARTITION (dev >= 'd9') INTO (dev"
                             + " >= 'd9' AND part < 1, dev >= 'd9' AND part >= 1)");
             check(session, sql(SMALL.get(half)));
+        }
+    }
+
+    /// The list of the tag's values has more than `LastRowPiece.FEW` of them.
+    @Test
+    void manyValuesOfATagDoNotPreventBuckets(CaseCluster cluster) throws Exception {
+        try (var session = cluster.open("buckets_of_many")) {
+            session.execute(
+                    """
+                    CREATE TABLE t (dev STRING PRIMARY KEY, ts TIMESTAMP(3) TIME INDEX, v DOUBLE);
+                    INSERT INTO t SELECT 'd' || d, TIMESTAMP '2024-01-01' + to_seconds(r * 50),
+                      (d * 31 + r * r) % 1000 FROM range(5000) a(d), range(60) b(r);
+                    ADMIN flush_table('t')
+                    """);
+            String queries =
+                    """
+                    SELECT @ m, count(DISTINCT dev) FROM t WHERE upper(dev) <> 'D7' GROUP BY m
+                    SELECT sum(v) FROM (SELECT DISTINCT ON (dev, @) * FROM t \
+                    WHERE upper(dev) <> 'D7' ORDER BY dev, @, ts DESC)
+                    SELECT m, c / (SELECT sum(v) FROM (SELECT last_value(v ORDER BY ts) v FROM t \
+                    GROUP BY dev)) FROM (SELECT @ m, count(DISTINCT dev) c FROM t GROUP BY m)
+                    """;
+            for (String query : queries.replace("@", BUCKETS.getFirst()).lines().toList()) {
+                assertThat(session.rowsOfPieces(query)).as(query).isBetween(1L, 12_000L);
+                check(session, query);
+            }
         }
     }
 

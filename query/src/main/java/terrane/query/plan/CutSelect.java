@@ -1,5 +1,6 @@
 package terrane.query.plan;
 
+import terrane.core.scan.LastRowPiece;
 import terrane.core.scan.PieceRequest;
 import terrane.core.scan.PieceRequest.Shape;
 import terrane.core.scan.RowExpr;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// A SELECT in which each mention of a table has become a piece that regions compute.
@@ -159,6 +161,18 @@ public record CutSelect(
                 .map(ConstantQuery::meaning);
     }
 
+    /// The relations of the pieces that only list values of tags for the scans of others. Nothing
+    /// stands above them that a scan could compute, so no other cut makes them smaller.
+    public Set<String> tagLists() {
+        return pieces.stream()
+                .flatMap(piece -> piece.givens().stream())
+                .flatMap(given -> given.query().needs().stream())
+                .filter(name ->
+                        pieces.stream()
+                                .anyMatch(each -> each.relation().equals(name) && each.listsTags()))
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
     public long groupedPieceCount() {
         return pieces.stream()
                 .filter(each -> each.request().shape() instanceof Shape.Grouped)
@@ -288,6 +302,15 @@ public record CutSelect(
 
         public boolean hasTopOfPeriods() {
             return request.shape() instanceof Shape.TopOfGroups && request.hasPeriodGroups();
+        }
+
+        private boolean listsTags() {
+            return LastRowPiece.of(request, table.schema()).isPresent()
+                    && (request.windows().isPresent()
+                            || (request.shape() instanceof Shape.Grouped each
+                                    && each.partials().isEmpty()))
+                    && table.schema().fields().stream()
+                            .noneMatch(field -> request.rows().columnIds().contains(field.id()));
         }
 
         private boolean isGivenByOthers(RowExpr filter) {

@@ -18,7 +18,9 @@ import java.util.Set;
 ///
 /// @param rowsMax filtered rows of one piece in one region
 /// @param takesPeriods see [terrane.core.FormatLevel#PERIODS]
-public record PieceLimits(long rowsMax, Set<Limit> limits, boolean takesPeriods) {
+/// @param tagLists see [CutSelect#tagLists]; they may have any number of groups
+public record PieceLimits(
+        long rowsMax, Set<Limit> limits, boolean takesPeriods, Set<String> tagLists) {
 
     public enum Limit {
         /// The most rows hold for pieces with windows too. To send their rows takes half as long as
@@ -36,7 +38,8 @@ public record PieceLimits(long rowsMax, Set<Limit> limits, boolean takesPeriods)
         ROW_SHARE
     }
 
-    public static final PieceLimits NONE = new PieceLimits(Long.MAX_VALUE, Set.of(), false);
+    public static final PieceLimits NONE =
+            new PieceLimits(Long.MAX_VALUE, Set.of(), false, Set.of());
 
     /// For [Limit#ROW_SHARE]. More datanodes run DuckDB faster than one frontend takes their rows.
     public static final int ROW_SHARE_READERS_MAX = 4;
@@ -61,7 +64,7 @@ public record PieceLimits(long rowsMax, Set<Limit> limits, boolean takesPeriods)
     public static PieceLimits of(CutSelect select, boolean hasOneReader, boolean hasOneMention) {
         // A datanode's DuckDB would take the labels of each row apart.
         if ((!hasOneReader && !hasOneMention) || select.hasOnlyLabeledRows()) {
-            return NONE;
+            return new PieceLimits(Long.MAX_VALUE, Set.of(), false, select.tagLists());
         }
         // Several datanodes cannot compute every aggregate. A second piece of one mention lists the
         // values of a tag.
@@ -70,7 +73,11 @@ public record PieceLimits(long rowsMax, Set<Limit> limits, boolean takesPeriods)
                         ? NARROWED_ROWS_MAX
                         : PieceRequest.FEW_ROWS;
         // For `ASOF`, the frontend merges the rows faster than a datanode sorts them.
-        return new PieceLimits(select.hasNearestRows() ? Long.MAX_VALUE : rowsMax, Set.of(), false)
+        return new PieceLimits(
+                        select.hasNearestRows() ? Long.MAX_VALUE : rowsMax,
+                        Set.of(),
+                        false,
+                        select.tagLists())
                 .with(Limit.WINDOW_ROWS, select.leavesWindows())
                 .with(Limit.GROUPS, hasOneReader || select.pieces().size() > 1);
     }
@@ -81,11 +88,15 @@ public record PieceLimits(long rowsMax, Set<Limit> limits, boolean takesPeriods)
         }
         var more = EnumSet.of(limit);
         more.addAll(limits);
-        return new PieceLimits(rowsMax, more, takesPeriods);
+        return new PieceLimits(rowsMax, more, takesPeriods, tagLists);
     }
 
     public PieceLimits withPeriods(boolean areTaken) {
-        return new PieceLimits(rowsMax, limits, areTaken);
+        return new PieceLimits(rowsMax, limits, areTaken, tagLists);
+    }
+
+    PieceLimits withAllRows() {
+        return new PieceLimits(Long.MAX_VALUE, limits, takesPeriods, tagLists);
     }
 
     /// What a region is asked.
@@ -97,6 +108,9 @@ public record PieceLimits(long rowsMax, Set<Limit> limits, boolean takesPeriods)
                                         || (limits.contains(Limit.CLASSES)
                                                 && piece.request().mayBeCutAgain())
                                         || isLeftToRegions(piece.request()));
+        if (tagLists.contains(piece.relation())) {
+            return request;
+        }
         if (limits.contains(Limit.LAST_ROWS)
                 && request.windows().isEmpty()
                 && LastRowPiece.of(request, piece.table().schema()).isPresent()) {

@@ -77,7 +77,7 @@ public final class RegionPieces implements PieceSource.Parts {
 
             @Override
             public void takeAllRows() {
-                limits = new PieceLimits(Long.MAX_VALUE, limits.limits(), limits.takesPeriods());
+                limits = limits.withAllRows();
             }
 
             @Override

@@ -17,6 +17,7 @@ import terrane.query.sql.cut.relation.ScanAbility;
 
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// Says how to cut pieces that were too large: by classes, undivided, without lookups, above their
 /// last rows or groups, without groups below a join, or with their windows in another way.
@@ -60,7 +61,7 @@ public record SecondCut(Cutter cutter, Set<ScanAbility> failed) {
                 : afterLaterCut(tried, first, refusal);
     }
 
-    /// Also after a cut for last rows, which a list of the values of a tag may have asked for.
+    /// Also after a cut for last rows, which another piece may have asked for.
     private boolean mayHaveClasses(ScanAbility tried, CutSelect first) throws InterruptedException {
         return (tried == ScanAbility.LOOKUPS || tried == ScanAbility.LAST_ROWS)
                 && !failed.contains(ScanAbility.CLASSES)
@@ -72,6 +73,12 @@ public record SecondCut(Cutter cutter, Set<ScanAbility> failed) {
     private Optional<ScanAbility> afterLaterCut(
             ScanAbility tried, CutSelect first, PieceRefusal refusal) throws InterruptedException {
         if (tried == ScanAbility.BUCKET_LOOKUPS && refusal == UNFIT_LOOKUP) {
+            return Optional.of(ScanAbility.BUCKETS);
+        }
+        // One piece has had many last rows, and another one needs buckets.
+        if (tried == ScanAbility.LAST_ROWS
+                && AVOIDED_BY_SORTING.contains(refusal)
+                && hasBuckets(ScanAbility.BUCKETS)) {
             return Optional.of(ScanAbility.BUCKETS);
         }
         if (tried == ScanAbility.SORTED_GROUPS && refusal != MANY_ROWS) {
@@ -143,8 +150,13 @@ public record SecondCut(Cutter cutter, Set<ScanAbility> failed) {
 
     private boolean hasLastRows() throws InterruptedException {
         return cutter.cut(ScanAbility.LAST_ROWS).stream()
-                .flatMap(cut -> cut.pieces().stream())
+                .flatMap(SecondCut::withoutTagLists)
                 .anyMatch(piece -> LastRowPiece.hasWindow(piece.request()));
+    }
+
+    private static Stream<CutSelect.Piece> withoutTagLists(CutSelect cut) {
+        var lists = cut.tagLists();
+        return cut.pieces().stream().filter(piece -> !lists.contains(piece.relation()));
     }
 
     /// @return empty unless fewer pieces would have groups than those of the first cut
