@@ -132,8 +132,8 @@ class BucketPropertyTest {
             String queries =
                     """
                     SELECT @ m, count(DISTINCT dev) FROM t WHERE upper(dev) <> 'D7' GROUP BY m
-                    SELECT sum(v) FROM (SELECT DISTINCT ON (dev, @) * FROM t \
-                    WHERE upper(dev) <> 'D7' ORDER BY dev, @, ts DESC)
+                    SELECT dev, @, median(v) FROM t WHERE upper(dev) <> 'D7' GROUP BY 1, 2 \
+                    HAVING median(v) > 995
                     SELECT m, c / (SELECT sum(v) FROM (SELECT last_value(v ORDER BY ts) v FROM t \
                     GROUP BY dev)) FROM (SELECT @ m, count(DISTINCT dev) c FROM t GROUP BY m)
                     """;
