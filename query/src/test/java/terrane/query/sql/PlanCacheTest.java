@@ -165,7 +165,7 @@ class PlanCacheTest {
         var cluster = new Cluster();
         cluster.create(
                 "CREATE TABLE t (k STRING, j STRING, ts TIMESTAMP TIME INDEX, n INT, PRIMARY KEY"
-                    + " (k, j))");
+                        + " (k, j))");
         cluster.create("CREATE TABLE d (k STRING PRIMARY KEY, since TIMESTAMP TIME INDEX, o INT)");
         tables = cluster.tables();
         String join = "SELECT o, sum(n) FROM t JOIN d USING (k) WHERE %s GROUP BY o";
