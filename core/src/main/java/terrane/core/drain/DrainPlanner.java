@@ -28,7 +28,7 @@ public final class DrainPlanner {
     ///
     /// @param unflushedBytes size of its rows that are not in files yet
     /// @param preferred where it belongs or has a follower; chosen if it has the memory
-    /// @param failed the target of its last move, which failed; chosen only if there is no other
+    /// @param failed the target that its last move has failed at; chosen only if there is no other
     public record Region(
             RegionId id,
             WalPartition wal,

@@ -20,6 +20,8 @@ import terrane.core.time.Durations;
 
 /// Decides how a migration goes on: [#next] computes the next state, [#step] says what to do in it.
 public final class Migration {
+    private static final String GAP_EXCEEDED = "the predicted write gap is above max_pause";
+
     private Migration() {}
 
     private record StateOutcome(MigrationState state, MigrationOutcome outcome) {}
@@ -116,9 +118,15 @@ public final class Migration {
     }
 
     private static String exceeded(MigrationPlan plan, GapExceeded gap) {
-        return "the predicted write gap is above max_pause: predicted=%s max_pause=%s"
+        return "%s: predicted=%s max_pause=%s"
                 .formatted(
+                        GAP_EXCEEDED,
                         gap.predicted(),
                         plan.limits().maxPause().map(Durations::format).orElse("none"));
+    }
+
+    /// Whether the reason of a rollback is only that writers would have waited too long.
+    public static boolean isGapExceeded(String reason) {
+        return reason.startsWith(GAP_EXCEEDED);
     }
 }

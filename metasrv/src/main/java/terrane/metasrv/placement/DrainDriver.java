@@ -17,6 +17,7 @@ import terrane.core.drain.DrainPlanner;
 import terrane.core.drain.DrainPlanner.Move;
 import terrane.core.drain.DrainPlanner.Region;
 import terrane.core.drain.DrainPlanner.Target;
+import terrane.core.migration.Migration;
 import terrane.core.migration.MigrationPlan;
 import terrane.core.migration.MigrationPlan.Cause;
 import terrane.core.migration.MigrationState.RolledBack;
@@ -267,12 +268,20 @@ final class DrainDriver {
                                 region.wal(),
                                 unflushedBytes(region.id()),
                                 Optional.ofNullable(preferred.get(region.id())),
-                                failure.map(Attempt::target)));
+                                failure.flatMap(attempt -> blamedTarget(catalog, attempt))));
             } else {
                 others++; // a failover gives it a leader, or its next attempt is not due yet
             }
         }
         return new Work(waiting, moving, others, leaders);
+    }
+
+    /// A long write gap is predicted from the source and from earlier handovers, whatever the
+    /// target. If each such move went elsewhere, the datanode that should get most would get none.
+    private static Optional<PeerId> blamedTarget(Catalog catalog, Attempt attempt) {
+        return failure(catalog, attempt)
+                .filter(reason -> !Migration.isGapExceeded(reason))
+                .map(_ -> attempt.target());
     }
 
     private boolean mayRetry(Attempt attempt) {

@@ -179,6 +179,21 @@ class DrainManagerTest {
         assertThat(DrainDriver.isLedBy(large.orElseThrow(), THIRD.peer())).isTrue();
     }
 
+    @Test
+    void moveThatWaitsForAShorterGapStillGoesToTheBestTarget() throws InterruptedException {
+        fixture.nodes.appendLatency(Duration.ofSeconds(1));
+        measure(FIRST, 0, 100L << 20);
+        measure(SECOND, 30L << 20, 0);
+        measure(THIRD, 200L << 20, 0);
+        run();
+        drains.drain(FIRST.peer(), "ann", "");
+        await().until(() -> state(FIRST) == State.DRAINED);
+        var moves = fixture.store.read(catalog -> List.copyOf(catalog.procedures()));
+        assertThat(moves).anyMatch(each -> each.toString().contains("above max_pause"));
+        var large = fixture.store.read(catalog -> catalog.region(MetasrvFixture.REGION));
+        assertThat(DrainDriver.isLedBy(large.orElseThrow(), THIRD.peer())).isTrue();
+    }
+
     /// @param unflushedBytes of the first table's region
     private void measure(Node node, long freeBytes, long unflushedBytes) {
         var region =
