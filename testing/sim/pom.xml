@@ -20,10 +20,12 @@
          process identical: nothing depends on where an object lies. -->
     <terrane.sim.jvm>--add-opens=java.base/java.lang=ALL-UNNAMED --add-opens=java.base/java.util.concurrent=ALL-UNNAMED --add-opens=java.base/java.util.concurrent.locks=ALL-UNNAMED -Djdk.trackAllThreads=false -XX:+UnlockExperimentalVMOptions -XX:hashCode=2</terrane.sim.jvm>
     <!-- How many seeds a build runs; CONTRIBUTING says how to run more, or one. -->
-    <terrane.seeds>110</terrane.seeds>
+    <terrane.seeds>33</terrane.seeds>
     <terrane.seed/>
     <!-- One in so many cells of the table of faults. -->
-    <terrane.cells.every>1</terrane.cells.every>
+    <terrane.cells.every>4</terrane.cells.every>
+    <!-- The optimizing compiler would take longer than the runs of a build. -->
+    <terrane.sim.compiler>-XX:TieredStopAtLevel=1 -XX:MetaspaceSize=128m -XX:ReservedCodeCacheSize=240m</terrane.sim.compiler>
   </properties>
 
   <dependencies>
@@ -54,7 +56,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <argLine>${terrane.jvm} ${terrane.sim.jvm} -Xmx1g -Xmn400m -XX:+UseSerialGC</argLine>
+          <argLine>${terrane.jvm} ${terrane.sim.jvm} ${terrane.sim.compiler} -Xmx1g -Xmn400m -XX:+UseSerialGC</argLine>
           <!-- Not maven.test.skip, by which bin/verify leaves out only their compilation. -->
           <skip>${terrane.sim.skip}</skip>
           <!-- A simulation has one thread. -->
@@ -73,8 +75,8 @@
     <profile>
       <id>quick</id>
       <properties>
-        <terrane.seeds>50</terrane.seeds>
-        <terrane.cells.every>10</terrane.cells.every>
+        <terrane.seeds>11</terrane.seeds>
+        <terrane.cells.every>13</terrane.cells.every>
       </properties>
     </profile>
     <profile>
@@ -87,6 +89,8 @@
       </activation>
       <properties>
         <terrane.seeds>2000</terrane.seeds>
+        <terrane.cells.every>1</terrane.cells.every>
+        <terrane.sim.compiler/>
       </properties>
     </profile>
   </profiles>

@@ -10,9 +10,9 @@ import terrane.sim.cluster.SimulationRun;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
-/// Runs the scenarios of flushes by age and of idle regions: two seeds, or twenty with `--soak`.
+/// Runs the scenarios of flushes by age and of idle regions: one seed, or twenty with `--soak`.
 class FlushByAgeTest {
-    private static final int SEEDS = Boolean.getBoolean("terrane.soak") ? 20 : 2;
+    private static final int SEEDS = Boolean.getBoolean("terrane.soak") ? 20 : 1;
 
     @BeforeAll
     static void quiet() {

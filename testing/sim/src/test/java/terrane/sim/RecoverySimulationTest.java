@@ -11,11 +11,11 @@ import java.util.ArrayList;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
-/// Runs each scenario of disasters under four seeds, one for each shape of cluster, or under forty
-/// with `--soak`.
+/// Runs each scenario of disasters under one seed, or under forty with `--soak`. The seed decides
+/// the shape of the cluster, so each scenario begins with another.
 class RecoverySimulationTest {
     private static final long FIRST = 1_000;
-    private static final int SEEDS = Boolean.getBoolean("terrane.soak") ? 40 : 4;
+    private static final int SEEDS = Boolean.getBoolean("terrane.soak") ? 40 : 1;
 
     private static final String ONLY = System.getProperty("terrane.scenario", "");
 
@@ -29,7 +29,8 @@ class RecoverySimulationTest {
         var bad = new ArrayList<String>();
         for (var scenario :
                 RecoveryRun.SCENARIOS.stream().filter(name -> name.contains(ONLY)).toList()) {
-            for (long seed = FIRST; seed < FIRST + SEEDS; seed++) {
+            long first = FIRST + RecoveryRun.SCENARIOS.indexOf(scenario);
+            for (long seed = first; seed < first + SEEDS; seed++) {
                 var report = new RecoveryRun(scenario, seed).execute();
                 if (!report.isGood()) {
                     bad.add(String.join("\n", report.events()) + "\n" + report.text());

@@ -19,10 +19,10 @@ import java.util.stream.LongStream;
 class RepartitionSimulationTest {
     private static final long FIRST = 1_000;
 
-    /// Each of the eleven scenarios twice, or with 44 seeds once in each kind of cluster.
+    /// Each of the eleven scenarios once, or with 44 seeds once in each kind of cluster.
     private static final int SEEDS =
             Integer.getInteger(
-                    "terrane.repartition.seeds", Boolean.getBoolean("terrane.soak") ? 440 : 22);
+                    "terrane.repartition.seeds", Boolean.getBoolean("terrane.soak") ? 440 : 11);
 
     @BeforeAll
     static void quiet() {

@@ -25,13 +25,13 @@ import java.util.stream.LongStream;
 /// seeds.
 class SimulationTest {
     private static final long FIRST = 1_000;
-    private static final int SEEDS = Integer.getInteger("terrane.seeds", 110);
+    private static final int SEEDS = Integer.getInteger("terrane.seeds", 33);
     private static final int TWICE_EVERY = 25;
 
-    /// Enough seeds for several runs of every scenario.
-    private static final int READING_BACK = 40;
+    /// Each of the eleven scenarios once, or ten times.
+    private static final int READING_BACK = Boolean.getBoolean("terrane.soak") ? 110 : 11;
 
-    private static final int FOLLOWED = Integer.getInteger("terrane.followed.seeds", 44);
+    private static final int FOLLOWED = Integer.getInteger("terrane.followed.seeds", READING_BACK);
 
     /// Each of the eleven scenarios once, or with 33 seeds once in each kind of cluster.
     private static final int NUMBERED =

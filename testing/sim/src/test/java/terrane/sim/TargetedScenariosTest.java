@@ -16,7 +16,7 @@ import java.util.logging.Logger;
 class TargetedScenariosTest {
     private static final long FIRST = 1_000;
     private static final int SEEDS = Boolean.getBoolean("terrane.soak") ? 10 : 1;
-    private static final int DRIFTING_SEEDS = 12;
+    private static final int DRIFTING_SEEDS = Boolean.getBoolean("terrane.soak") ? 24 : 3;
 
     @BeforeAll
     static void quiet() {

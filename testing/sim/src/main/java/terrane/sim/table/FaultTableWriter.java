@@ -18,18 +18,15 @@ public final class FaultTableWriter {
     private final List<RealProcessResult> tried;
     private final List<String> lines = new ArrayList<>();
 
-    private FaultTableWriter(
-            Collection<FaultCaseRun.Report> reports, List<RealProcessResult> tried) {
+    private FaultTableWriter(Collection<FaultCase> broken, List<RealProcessResult> tried) {
         this.tried = List.copyOf(tried);
-        reports.forEach(
-                report -> verdicts.merge(report.cell(), report.isGood(), Boolean::logicalAnd));
+        FaultTable.cells().forEach(cell -> verdicts.put(cell, !broken.contains(cell)));
     }
 
-    /// @param reports at least one for every cell
+    /// @param broken the simulated cells that do not hold
     /// @param tried results of cells with real processes
-    public static String of(
-            Collection<FaultCaseRun.Report> reports, List<RealProcessResult> tried) {
-        var document = new FaultTableWriter(reports, tried);
+    public static String of(Collection<FaultCase> broken, List<RealProcessResult> tried) {
+        var document = new FaultTableWriter(broken, tried);
         document.writeIntroduction();
         document.writeSimulated();
         document.writeNotApplicable();

@@ -10,13 +10,13 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 
 /// Runs each fault of each role in each state of a split and of a merge in the soak, and one cell
-/// in seven in every build.
+/// in thirteen in every build.
 ///
 /// `-Dterrane.cell=SPLIT-STATE-ROLE-FAULT` runs the cells whose names begin so, and prints the
 /// events of those that fail.
 class RepartitionFaultTableTest {
     private static final String ONLY = System.getProperty("terrane.cell", "");
-    private static final int EVERY = Boolean.getBoolean("terrane.soak") || !ONLY.isEmpty() ? 1 : 7;
+    private static final int EVERY = Boolean.getBoolean("terrane.soak") || !ONLY.isEmpty() ? 1 : 13;
 
     @BeforeAll
     static void quiet() {

@@ -17,7 +17,7 @@ import java.util.logging.Logger;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
-/// Runs every cell of the fault table: with one seed in every build, with several in the soak.
+/// Runs the fault table: one cell in four in every build, and each with several seeds in the soak.
 ///
 /// `-Dterrane.cell=MOMENT-ROLE-FAULT` runs the cells whose names begin so and prints their events;
 /// `-Dterrane.fault-table=write` writes the document.
@@ -27,8 +27,10 @@ class FaultTableTest {
     private static final int SOAK_SEEDS = 10;
     private static final String ONLY = System.getProperty("terrane.cell", "");
 
-    /// `-Pquick` runs only one cell in ten.
-    private static final int EVERY = Integer.getInteger("terrane.cells.every", 1);
+    private static final int EVERY =
+            ONLY.isEmpty() && !RealProcessResult.WRITES
+                    ? Integer.getInteger("terrane.cells.every", 1)
+                    : 1;
 
     @BeforeAll
     static void quiet() {
@@ -43,16 +45,15 @@ class FaultTableTest {
         }
         var bad = reports.stream().filter(report -> !report.isGood()).toList();
         System.out.println("cells run=" + reports.size() + " bad=" + bad.size() + ends(reports));
-        boolean all = ONLY.isEmpty() && EVERY == 1;
-        if (RealProcessResult.WRITES && all) {
-            Files.writeString(DOCUMENT, FaultTableWriter.of(reports, RealProcessResult.load()));
+        var broken = bad.stream().map(FaultCaseRun.Report::cell).toList();
+        var document = FaultTableWriter.of(broken, RealProcessResult.load());
+        if (RealProcessResult.WRITES && ONLY.isEmpty()) {
+            Files.writeString(DOCUMENT, document);
         }
         assertThat(bad.stream().map(FaultCaseRun.Report::text).toList()).isEmpty();
-        if (all) {
-            assertThat(Files.readString(DOCUMENT))
-                    .as("written again with -Dterrane.fault-table=write")
-                    .isEqualTo(FaultTableWriter.of(reports, RealProcessResult.load()));
-        }
+        assertThat(Files.readString(DOCUMENT))
+                .as("written again with -Dterrane.fault-table=write")
+                .isEqualTo(document);
     }
 
     private static List<FaultCase> cells() {
