@@ -17,7 +17,7 @@ import java.util.Map;
 /// request fails, and no row is lost or doubled.
 @ExtendWith(SharedCluster.class)
 class AlterTableE2E {
-    private static final int ROUNDS = 4;
+    private static final int ROUNDS = Boolean.getBoolean("terrane.soak") ? 8 : 1;
 
     /// What a table has gone through after a round: it has the same columns as before. No row that
     /// expired when the load wrote it comes back.

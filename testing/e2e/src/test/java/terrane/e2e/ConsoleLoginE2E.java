@@ -9,7 +9,8 @@ import com.microsoft.playwright.options.SelectOption;
 
 import org.junit.jupiter.api.Test;
 
-import terrane.e2e.cluster.UpCluster;
+import terrane.e2e.cluster.TestCluster;
+import terrane.e2e.cluster.UpProcess;
 
 import java.nio.charset.StandardCharsets;
 
@@ -35,9 +36,9 @@ class ConsoleLoginE2E {
     }
 
     /// Metasrvs show the cluster when no frontend works, also those that do not lead.
-    private static void logOutOfAMetasrv(UpCluster cluster, ConsoleBrowser browser) {
+    private static void logOutOfAMetasrv(UpProcess cluster, ConsoleBrowser browser) {
         for (int id = 0; id < 3; id++) {
-            var page = browser.open(cluster.metasrv(id), "cluster");
+            var page = browser.open(cluster.address(3002 + 10 * id), "cluster");
             logIn(page, "admin", "first-of-all");
             assertThat(page.locator(".tile")).hasCount(1);
             page.getByText("Log out").click();
@@ -50,7 +51,8 @@ class ConsoleLoginE2E {
 
     @Test
     void operatorsSeeTheClusterAndReadersTheirTables() throws Exception {
-        try (var cluster = UpCluster.start("console-login");
+        try (var cluster =
+                        UpProcess.start(TestCluster.emptyFolder("console-login").resolve("data"));
                 var browser = new ConsoleBrowser()) {
             cluster.sql("CREATE TABLE shown (ts TIMESTAMP(3) TIME INDEX, used BIGINT)");
             cluster.sql("INSERT INTO shown VALUES ('2026-01-01', 1)");

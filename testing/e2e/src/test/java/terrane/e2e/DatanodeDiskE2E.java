@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 import terrane.e2e.cluster.Admin;
 import terrane.e2e.cluster.ClusterPlan;
+import terrane.e2e.cluster.FaultCluster;
 import terrane.e2e.cluster.HttpCalls;
 import terrane.e2e.cluster.SmallDisk;
 import terrane.e2e.cluster.StorageChoice;
@@ -24,6 +26,7 @@ import java.util.UUID;
 /// A datanode's disk holds nothing that cannot be rebuilt. When it is full, or its folder is
 /// deleted while the datanode runs, writes are still acknowledged and regions can move away, also
 /// with rows that should have been flushed long ago.
+@ExtendWith(FaultCluster.class)
 class DatanodeDiskE2E {
     private static final List<String> TABLES = List.of(LoadTables.LOG, LoadTables.GAUGE, "probe");
     private static final int FULL = 0;
@@ -71,11 +74,8 @@ class DatanodeDiskE2E {
     }
 
     @Test
-    void datanodeMayLoseItsFolder() throws Exception {
-        var name = "datanode-folder";
-        var plan = ClusterPlan.usual(name, new StorageChoice.LocalFolder()).with("datanode", FLUSH);
-        try (var cluster = TestCluster.start(plan);
-                var load = Load.start(cluster, name)) {
+    void datanodeMayLoseItsFolder(TestCluster cluster) throws Exception {
+        try (var load = Load.start(cluster, "datanode-folder")) {
             var probe = new Probe(cluster);
             moveAll(cluster, FULL);
             writeBig(probe);
@@ -85,6 +85,7 @@ class DatanodeDiskE2E {
             delete(cluster.datanodeFolder(FULL));
             writeBig(probe);
             checkFlush(cluster);
+            cluster.sql("ADMIN flush_table('" + LoadTables.LOG + "')");
             new Mover(cluster).move(2);
             finish(load);
         }

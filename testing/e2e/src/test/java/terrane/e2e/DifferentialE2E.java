@@ -28,7 +28,7 @@ import java.util.concurrent.atomic.AtomicLong;
 class DifferentialE2E {
     private static final boolean LONG = Boolean.getBoolean("terrane.soak");
     private static final long SEED = Long.getLong("terrane.seed", System.nanoTime() % 1_000_000);
-    private static final Duration DURATION = LONG ? Duration.ofMinutes(20) : Duration.ofSeconds(45);
+    private static final Duration DURATION = LONG ? Duration.ofMinutes(20) : Duration.ofSeconds(25);
 
     /// Tables at the same time.
     private static final int TABLES = 5;

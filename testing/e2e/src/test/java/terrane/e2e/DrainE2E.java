@@ -4,23 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 import terrane.core.time.Clock;
 import terrane.core.time.SystemClock;
 import terrane.e2e.cluster.Admin;
-import terrane.e2e.cluster.ClusterPlan;
-import terrane.e2e.cluster.StorageChoice;
+import terrane.e2e.cluster.FaultCluster;
 import terrane.e2e.cluster.TestCluster;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
@@ -30,8 +28,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.stream.IntStream;
 
-/// Drains a datanode that leads 64 regions on 8 partitions of the log, while clients write to all
-/// of them. No request may fail. `terrane bench drain` measures the speed.
+/// Drains a datanode that leads 64 regions, while clients write to all of them. No request may
+/// fail. `terrane bench drain` measures the speed.
+@ExtendWith(FaultCluster.class)
 class DrainE2E {
     private static final int WRITERS = 4;
 
@@ -41,7 +40,7 @@ class DrainE2E {
     private static final Duration BUSY_MAX = Duration.ofSeconds(90);
 
     /// The ingest before the drain is measured for this long, after as much time to warm up.
-    private static final Duration BEFORE = Duration.ofSeconds(5);
+    private static final Duration BEFORE = Duration.ofSeconds(2);
 
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Clock CLOCK = new SystemClock();
@@ -72,23 +71,22 @@ class DrainE2E {
     }
 
     @Test
-    void manyRegionsLeaveADatanodeWithoutAFailedRequest() throws Exception {
-        var plan =
-                ClusterPlan.usual("drain", new StorageChoice.LocalFolder())
-                        .with("metasrv", "wal.topics=8");
-        try (var cluster = TestCluster.start(plan)) {
-            var regions = new ManyRegions(cluster, Path.of("target", "e2e", "drain"), 0);
-            regions.createTableOnTheFirstDatanode();
-            var writers = new Writers(regions);
-            var drained = writers.writeDuring(() -> drain(cluster, writers));
-            System.out.println(drained);
-            assertThat(regions.rowCount()).isEqualTo(writers.rows.get());
-            assertThat(new Admin(cluster).route("cpu"))
-                    .extracting(Admin.RegionAt::leader)
-                    .doesNotContain(Optional.of(0))
-                    .contains(Optional.of(1), Optional.of(2));
-            assertThat(drained.took()).isLessThan(BUSY_MAX);
-        }
+    void manyRegionsLeaveADatanodeWithoutAFailedRequest(TestCluster cluster) throws Exception {
+        var regions = new ManyRegions(cluster, cluster.folder(), 0);
+        regions.createTableOnTheFirstDatanode();
+        await("no drain is left").atMost(BUSY_MAX).until(() -> progress(cluster).isMissingNode());
+        var writers = new Writers(regions);
+        var drained = writers.writeDuring(() -> drain(cluster, writers));
+        System.out.println(drained);
+        assertThat(regions.rowCount()).isEqualTo(writers.rows.get());
+        assertThat(new Admin(cluster).route("cpu"))
+                .extracting(Admin.RegionAt::leader)
+                .doesNotContain(Optional.of(0))
+                .contains(Optional.of(1), Optional.of(2));
+        assertThat(drained.took()).isLessThan(BUSY_MAX);
+        cluster.sql("DROP TABLE cpu NOW");
+        regions.order("undrain", 0);
+        await("no drain is left").atMost(BUSY_MAX).until(() -> progress(cluster).isMissingNode());
     }
 
     /// Clients that write a row to one region after the other. A refused request fails the test.
@@ -162,25 +160,23 @@ class DrainE2E {
         var quiet = writers.longestMillis();
         writers.forgetLongest();
         long rowsAtBegin = writers.rows.get();
-        var took = drain(cluster);
+        var took = drain(cluster, writers.regions);
         double during = (double) (writers.rows.get() - rowsAtBegin) / took.toNanos();
         return new Drained(took, Math.round(100 * during / before), writers.longestMillis(), quiet);
     }
 
-    private static Duration drain(TestCluster cluster) throws Exception {
-        var leader = "http://" + cluster.metasrvHttp().get(cluster.metasrvLeader());
+    private static Duration drain(TestCluster cluster, ManyRegions regions) throws Exception {
         long began = System.nanoTime();
-        var answer = cluster.calls().post(leader + "/admin/drain?peer_id=0", "", Map.of());
-        assertThat(answer.isSuccess()).as(answer.body()).isTrue();
+        regions.order("drain", 0);
         await("the datanode is drained")
                 .atMost(BUSY_MAX)
                 .pollInterval(Duration.ofMillis(100))
-                .until(() -> progress(cluster, leader).path("state").asString().equals("DRAINED"));
+                .until(() -> progress(cluster).path("state").asString().equals("DRAINED"));
         return Duration.ofNanos(System.nanoTime() - began);
     }
 
-    private static JsonNode progress(TestCluster cluster, String leader)
-            throws IOException, InterruptedException {
+    private static JsonNode progress(TestCluster cluster) throws IOException, InterruptedException {
+        var leader = "http://" + cluster.metasrvHttp().get(cluster.metasrvLeader());
         var answer = cluster.calls().get(leader + "/admin/drains");
         return JSON.readTree(answer.body()).path("drains").path(0);
     }

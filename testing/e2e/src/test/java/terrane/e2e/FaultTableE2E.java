@@ -4,11 +4,12 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import terrane.e2e.cluster.ClusterInvariants;
-import terrane.e2e.cluster.StorageChoice;
+import terrane.e2e.cluster.FaultCluster;
 import terrane.e2e.cluster.TestCluster;
 import terrane.e2e.load.Load;
 import terrane.sim.table.FaultCase;
@@ -22,13 +23,14 @@ import java.util.Optional;
 /// every build, the others in the soak. `-Dterrane.fault-table=write` saves the results for the
 /// document.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@ExtendWith(FaultCluster.class)
 class FaultTableE2E {
     private final TestCluster cluster;
     private final Load load;
     private final RealProcessCases cases;
 
-    FaultTableE2E() throws IOException, InterruptedException {
-        cluster = TestCluster.start("fault-table", new StorageChoice.LocalFolder());
+    FaultTableE2E(TestCluster cluster) throws IOException, InterruptedException {
+        this.cluster = cluster;
         load = Load.start(cluster, "fault-table");
         cases = new RealProcessCases(new StagedFaults(cluster, Optional.empty()), load);
     }
@@ -61,8 +63,7 @@ class FaultTableE2E {
 
     @AfterAll
     void everythingIsThere() throws Exception {
-        try (cluster;
-                load) {
+        try (load) {
             load.finishAndCheck();
         }
         cases.save();

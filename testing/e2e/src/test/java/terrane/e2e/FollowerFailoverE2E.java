@@ -2,9 +2,11 @@ package terrane.e2e;
 
 import static org.awaitility.Awaitility.await;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
-import terrane.e2e.cluster.StorageChoice;
+import terrane.e2e.cluster.FaultCluster;
 import terrane.e2e.cluster.TestCluster;
 import terrane.e2e.load.Load;
 
@@ -12,12 +14,12 @@ import java.time.Duration;
 
 /// Kills datanodes under load while every region has a follower: no acknowledged row is lost or
 /// doubled. The test prints, but does not check, how long their regions were not served.
+@ExtendWith(FaultCluster.class)
 class FollowerFailoverE2E {
     private static final Duration FOLLOWED_MAX = Duration.ofSeconds(30);
     private static final int REGIONS = 4;
 
-    /// Two with `-Dterrane.soak=true`, one after the other.
-    private static final int KILLS = Boolean.getBoolean("terrane.soak") ? 2 : 1;
+    private static final int KILLS = 2;
 
     private static final String PROBE =
             "CREATE TABLE beacon (host STRING, ts TIMESTAMP(3) TIME INDEX, PRIMARY KEY (host))"
@@ -48,23 +50,23 @@ class FollowerFailoverE2E {
         return Duration.ofNanos(System.nanoTime() - began);
     }
 
+    @Tag("soak")
     @Test
-    void followersTakeOverFromLeadersThatAreKilled() throws Exception {
-        try (var cluster = TestCluster.start("hot", new StorageChoice.LocalFolder())) {
-            cluster.sql(PROBE);
-            try (var load = Load.start(cluster, "hot", 1)) {
-                for (int peer = 0; peer < KILLS; peer++) {
-                    awaitFollowed(cluster);
-                    load.awaitProgress();
-                    cluster.datanode(peer).kill();
-                    System.out.println(
-                            "kill -9 of a followed datanode: acknowledged again after "
-                                    + untilAcknowledged(cluster, peer));
-                    load.awaitProgress();
-                    cluster.restart(cluster.datanode(peer));
-                }
-                load.finishAndCheck();
+    void followersTakeOverFromLeadersThatAreKilled(TestCluster cluster) throws Exception {
+        cluster.sql(PROBE);
+        try (var load = Load.start(cluster, "hot", 1)) {
+            for (int peer = 0; peer < KILLS; peer++) {
+                awaitFollowed(cluster);
+                load.awaitProgress();
+                cluster.datanode(peer).kill();
+                System.out.println(
+                        "kill -9 of a followed datanode: acknowledged again after "
+                                + untilAcknowledged(cluster, peer));
+                load.awaitProgress();
+                cluster.restart(cluster.datanode(peer));
             }
+            load.finishAndCheck();
         }
+        cluster.sql("DROP TABLE beacon NOW");
     }
 }

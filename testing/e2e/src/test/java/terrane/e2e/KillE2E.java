@@ -1,10 +1,12 @@
 package terrane.e2e;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 import terrane.e2e.cluster.Child;
 import terrane.e2e.cluster.ClusterInvariants;
-import terrane.e2e.cluster.StorageChoice;
+import terrane.e2e.cluster.FaultCluster;
 import terrane.e2e.cluster.TestCluster;
 import terrane.e2e.load.Load;
 import terrane.e2e.load.Mover;
@@ -18,14 +20,31 @@ import java.util.Set;
 /// Kills each role while a region moves under load, then restarts and then kills all of them at
 /// once: no acknowledged row is lost or doubled, no truncated one comes back, and the cluster
 /// recovers by itself. [FaultTableE2E] kills processes in a certain state of a migration.
+@ExtendWith(FaultCluster.class)
 class KillE2E {
     /// After a role is ready again, clients may still get errors for a while.
     private static final Duration AFTER = Duration.ofSeconds(20);
 
+    /// [FaultTableE2E] has the other roles.
     @Test
-    void everyRoleMayDieDuringAMigrationAndEverythingMayRestart() throws Exception {
-        try (var cluster = TestCluster.start("kill", new StorageChoice.LocalFolder());
-                var load = Load.start(cluster, "kill")) {
+    void frontendMayDieDuringAMigrationAndEverythingAtOnce(TestCluster cluster) throws Exception {
+        try (var load = Load.start(cluster, "kill-all")) {
+            load.addTruncates();
+            load.awaitProgress();
+            long began = System.nanoTime();
+            killDuringMigration(cluster, new Mover(cluster), 3, _ -> cluster.frontend());
+            allow(load, began, Set.of(Kind.CONNECTION));
+            load.finishAndCheck();
+            cluster.killAllAndRestart();
+            load.finishAndCheck();
+        }
+    }
+
+    @Tag("soak")
+    @Test
+    void everyRoleMayDieDuringAMigrationAndEverythingMayRestart(TestCluster cluster)
+            throws Exception {
+        try (var load = Load.start(cluster, "kill")) {
             load.addTruncates();
             var mover = new Mover(cluster);
             killDuringMigration(cluster, mover, 2, _ -> cluster.metasrv(cluster.metasrvLeader()));

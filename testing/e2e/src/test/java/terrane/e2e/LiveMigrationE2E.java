@@ -10,10 +10,10 @@ import terrane.e2e.cluster.TestCluster;
 import terrane.e2e.load.Load;
 import terrane.e2e.load.Mover;
 
-/// The four regions of two tables move twenty-five times between datanodes. Eight writers and two
+/// The four regions of two tables move again and again between datanodes. Eight writers and two
 /// readers notice nothing but higher latency.
 class LiveMigrationE2E {
-    private static final int MIGRATIONS = 12;
+    private static final int MIGRATIONS = Boolean.getBoolean("terrane.soak") ? 25 : 8;
 
     @Test
     @Tag("soak")

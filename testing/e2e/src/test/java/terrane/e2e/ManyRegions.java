@@ -30,9 +30,6 @@ final class ManyRegions {
     private static final int ROWS_PER_REQUEST = 1_000;
     private static final int WRITERS = 4;
 
-    /// Time until the metasrv knows that a killed datanode is dead, on a busy machine.
-    private static final Duration DEAD_MAX = Duration.ofSeconds(60);
-
     /// Time until every region has a follower that has read the log, on a busy machine.
     private static final Duration FOLLOWED_MAX = Duration.ofSeconds(60);
 
@@ -53,22 +50,21 @@ final class ManyRegions {
     }
 
     void createTableOnTheFirstDatanode() throws Exception {
-        for (int other : List.of(1, 2)) {
-            cluster.datanode(other).kill();
-        }
-        await().atMost(DEAD_MAX).until(() -> alive() == 1);
+        order("drain", 1, 2);
         cluster.sql(ddl());
-        for (int other : List.of(1, 2)) {
-            cluster.restart(cluster.datanode(other));
-        }
+        order("undrain", 1, 2);
         var leaders = new Admin(cluster).route("cpu").stream().map(Admin.RegionAt::leader);
         assertThat(leaders).hasSize(REGIONS).containsOnly(Optional.of(0));
     }
 
-    private long alive() throws IOException, InterruptedException {
-        return number(
-                "SELECT count(*) FROM information_schema.cluster_info WHERE peer_type ="
-                        + " 'DATANODE' AND node_status = 'ALIVE'");
+    /// @param order `drain` or `undrain`
+    void order(String order, int... peers) throws IOException, InterruptedException {
+        var leader = cluster.metasrvHttp().get(cluster.metasrvLeader());
+        for (int peer : peers) {
+            var url = "http://%s/admin/%s?peer_id=%d".formatted(leader, order, peer);
+            var answer = cluster.calls().post(url, "", Map.of());
+            assertThat(answer.isSuccess()).as(answer.body()).isTrue();
+        }
     }
 
     private String ddl() {

@@ -6,11 +6,13 @@ import static org.awaitility.Awaitility.await;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 import terrane.core.table.MetricTables;
 import terrane.e2e.cluster.Admin;
 import terrane.e2e.cluster.Cli;
 import terrane.e2e.cluster.ClusterInvariants;
+import terrane.e2e.cluster.FaultCluster;
 import terrane.e2e.cluster.HttpCalls;
 import terrane.e2e.cluster.Ports;
 import terrane.e2e.cluster.StorageChoice;
@@ -32,6 +34,7 @@ import java.util.stream.IntStream;
 /// A real Prometheus scrapes itself and sends its samples, while their region moves and splits, and
 /// its leader is killed. Then Terrane has what Prometheus' own store has, and answers queries as it
 /// does. With `-Dterrane.soak=true` it sends for ten minutes.
+@ExtendWith(FaultCluster.class)
 class PrometheusE2E {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final int SCRAPES = Boolean.getBoolean("terrane.soak") ? 1_200 : 24;
@@ -136,9 +139,9 @@ class PrometheusE2E {
     }
 
     @Test
-    void noSampleIsLostOrDoubledAndQueriesAnswerAsPrometheusDoes() throws Exception {
-        try (var cluster = TestCluster.start("prometheus", new StorageChoice.LocalFolder());
-                var sender = Prometheus.start("prometheus-sender", SENDER, cluster);
+    void noSampleIsLostOrDoubledAndQueriesAnswerAsPrometheusDoes(TestCluster cluster)
+            throws Exception {
+        try (var sender = Prometheus.start("prometheus-sender", SENDER, cluster);
                 var reader = Prometheus.start("prometheus-reader", READER, cluster)) {
             var ours = new Api(cluster.calls(), cluster.frontendHttp() + "/v1/prometheus");
             var theirs = new Api(cluster.calls(), sender.address());

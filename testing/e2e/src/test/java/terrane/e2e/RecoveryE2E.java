@@ -89,8 +89,11 @@ class RecoveryE2E {
     }
 
     @Test
-    void aDataFolderComesBackFromLostMetasrvsTopicsAndBroker() throws Exception {
-        var data = TestCluster.emptyFolder("recovery-up").resolve("data");
+    void aDataFolderComesBackFromLostMetasrvsAndTopics() throws Exception {
+        loseMetasrvsAndTopics(TestCluster.emptyFolder("recovery-up").resolve("data"));
+    }
+
+    private static void loseMetasrvsAndTopics(Path data) throws Exception {
         var where = List.of("--data", data.toString());
         fillAndLoseCatalog(data);
         var refused = Cli.attempt(List.of("up", "--data", data.toString()));
@@ -104,6 +107,14 @@ class RecoveryE2E {
             loseTopicsWhileRunning(up);
             up.sql(insert(2 * ROWS, 1_000));
         }
+    }
+
+    @Tag("soak")
+    @Test
+    void aDataFolderComesBackFromALostBrokerToo() throws Exception {
+        var data = TestCluster.emptyFolder("recovery-broker").resolve("data");
+        var where = List.of("--data", data.toString());
+        loseMetasrvsAndTopics(data);
         delete(data.resolve("broker"));
         try (var up = UpProcess.start(data)) {
             awaitReply(up.frontend(), totals("cpu"), "terrane recover wal");

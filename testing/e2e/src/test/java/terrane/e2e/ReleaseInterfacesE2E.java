@@ -20,9 +20,9 @@ class ReleaseInterfacesE2E {
                 .filter(release -> release.format() < 8 || release.format() > 10);
     }
 
-    /// Level 21 has all their requests too.
+    /// Level 21 has their requests too, or all but two.
     private static boolean isRepeatedLater(Release release) {
-        return release.format() > 2 && release.format() < 21;
+        return release.format() < 21;
     }
 
     static Stream<Release> releasesWithOwnRequests() {

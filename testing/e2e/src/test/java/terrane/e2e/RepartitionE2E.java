@@ -4,10 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 import terrane.e2e.cluster.Admin;
 import terrane.e2e.cluster.Cli;
@@ -185,9 +184,18 @@ class RepartitionE2E {
     }
 
     /// Its rows get their time on arrival, so only the key tells a repetition.
-    @ParameterizedTest
-    @CsvSource({"untagged,''", "one_job,PRIMARY KEY"})
-    void aLogOfOneSeriesSpreadsByBatch(String table, String key) throws Exception {
+    @Test
+    void aLogWithoutTagsSpreadsByBatch() throws Exception {
+        spreadByBatch("untagged", "");
+    }
+
+    @Tag("soak")
+    @Test
+    void aLogOfOneSeriesSpreadsByBatch() throws Exception {
+        spreadByBatch("one_job", "PRIMARY KEY");
+    }
+
+    private void spreadByBatch(String table, String key) throws Exception {
         cluster.sql(
                 ("CREATE TABLE %1$s (job STRING %2$s, ts TIMESTAMP DEFAULT now() TIME INDEX, v INT)"
                                 + " WITH (append_mode = true); CREATE FLOW %1$s_flow SINK TO"

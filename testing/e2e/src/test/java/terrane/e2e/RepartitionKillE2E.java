@@ -4,10 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 import terrane.e2e.cluster.Admin;
 import terrane.e2e.cluster.ClusterInvariants;
-import terrane.e2e.cluster.StorageChoice;
+import terrane.e2e.cluster.FaultCluster;
 import terrane.e2e.cluster.TestCluster;
 import terrane.e2e.load.Load;
 import terrane.e2e.load.LoadTables;
@@ -18,6 +19,7 @@ import java.util.List;
 
 /// Kills a process while a region splits or two merge under load: no acknowledged row is lost or
 /// doubled, and no request fails.
+@ExtendWith(FaultCluster.class)
 class RepartitionKillE2E {
     private static final List<String> STATES =
             List.of("Gathering", "Opening", "Switching", "Settling", "Spreading");
@@ -32,9 +34,8 @@ class RepartitionKillE2E {
             "REPARTITION (host < 'a-2', host >= 'a-2' AND host < 'm') INTO (host < 'm')";
 
     @Test
-    void datanodeAndMetasrvMayDieBehindTheSwitch() throws Exception {
-        try (var cluster = TestCluster.start("repartition-kill", new StorageChoice.LocalFolder());
-                var load = Load.start(cluster, "kill")) {
+    void datanodeAndMetasrvMayDieBehindTheSwitch(TestCluster cluster) throws Exception {
+        try (var load = Load.start(cluster, "repartition-kill")) {
             killIn(cluster, LoadTables.LOG, "Settling", true);
             load.awaitProgress();
             killIn(cluster, LoadTables.GAUGE, "Settling", false);
@@ -44,9 +45,8 @@ class RepartitionKillE2E {
 
     @Tag("soak")
     @Test
-    void datanodeAndMetasrvMayDieInEveryState() throws Exception {
-        try (var cluster = TestCluster.start("repartition-kills", new StorageChoice.LocalFolder());
-                var load = Load.start(cluster, "kills")) {
+    void datanodeAndMetasrvMayDieInEveryState(TestCluster cluster) throws Exception {
+        try (var load = Load.start(cluster, "repartition-kills")) {
             for (var state : STATES) {
                 for (boolean isDatanode : new boolean[] {true, true, false, false}) {
                     killIn(cluster, LoadTables.LOG, state, isDatanode);

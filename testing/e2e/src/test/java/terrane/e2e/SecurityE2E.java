@@ -10,6 +10,7 @@ import io.greptime.models.DataType;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -65,8 +66,9 @@ class SecurityE2E {
         folder = TestCluster.emptyFolder("security-files");
         var password = Files.writeString(folder.resolve("password"), PASSWORD);
         var plan = ClusterPlan.usual("security", new StorageChoice.LocalFolder());
+        var certificate = nodeOf("ours");
         for (var role : List.of("metasrv", "datanode", "frontend")) {
-            plan = plan.with(role, "security=users").with(role, nodeOf("ours"));
+            plan = plan.with(role, "security=users").with(role, certificate);
         }
         cluster = TestCluster.start(plan.with("metasrv", "security.admin.password=@" + password));
     }
@@ -397,6 +399,7 @@ class SecurityE2E {
 
     // ------------------------------------------------------------ nodes
 
+    @Tag("soak")
     @Test
     void nodesWithoutACertificateOfTheClusterStayOutside() throws Exception {
         var nothing =

@@ -2,12 +2,13 @@ package terrane.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 import terrane.e2e.cluster.Cli;
+import terrane.e2e.cluster.FaultCluster;
 import terrane.e2e.cluster.StorageChoice;
 import terrane.e2e.cluster.TestCluster;
 
@@ -19,19 +20,15 @@ import java.util.stream.IntStream;
 
 /// Real processes keep rows, bring them back, and copy them to other tables, folders and a new
 /// cluster.
+@ExtendWith(FaultCluster.class)
 class SnapshotE2E {
     private static final int ROWS = 30;
 
     private static TestCluster cluster;
 
     @BeforeAll
-    static void start() throws Exception {
-        cluster = TestCluster.start("snapshots", new StorageChoice.LocalFolder());
-    }
-
-    @AfterAll
-    static void stop() throws Exception {
-        cluster.close();
+    static void start(TestCluster shared) {
+        cluster = shared;
     }
 
     private static void create(String table) throws Exception {

@@ -9,14 +9,16 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.jar.JarEntry;
+import java.util.jar.JarOutputStream;
 import java.util.stream.Collectors;
 
 /// The beginning of every command that runs Terrane in a JVM of its own.
 ///
 /// The tests start a few hundred JVMs, so the first use runs a cluster for a moment and has the JVM
-/// keep its classes in an AOT cache. With it a broker takes 2.1 s of processor time until it is
-/// ready instead of 4.0 s.
+/// keep its classes in an AOT cache. That halves the processor time until a role is ready.
 final class JvmCommand {
     /// Options for a small JVM that starts quickly.
     private static final List<String> OPTIONS =
@@ -29,8 +31,8 @@ final class JvmCommand {
                     "--enable-native-access=ALL-UNNAMED",
                     "--add-opens=java.base/java.nio=ALL-UNNAMED");
 
-    private static final Duration READY_TIMEOUT = Duration.ofMinutes(2);
-    private static final Duration CACHE_TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration READY_TIMEOUT = Duration.ofMinutes(3);
+    private static final Duration CACHE_TIMEOUT = Duration.ofMinutes(4);
 
     /// Without the folders, which hold the tests: a cache is possible for jars only.
     private static final String JARS =
@@ -39,6 +41,15 @@ final class JvmCommand {
                     .collect(Collectors.joining(File.pathSeparator));
 
     private static final boolean HAS_JARS = JARS.contains("terrane-cli");
+
+    private static final Path FOLDER = Path.of("target", "e2e", "aot-cache").toAbsolutePath();
+    private static final Path TRAINING_JAR = FOLDER.resolve("training.jar");
+
+    /// A cache fits only the class path that it was made with.
+    private static final String CLASS_PATH =
+            HAS_JARS
+                    ? JARS + File.pathSeparator + TRAINING_JAR
+                    : System.getProperty("java.class.path");
 
     /// Empty if there is no cache.
     private static final List<String> CACHE = HAS_JARS ? cache() : List.of();
@@ -56,7 +67,7 @@ final class JvmCommand {
     }
 
     private static List<String> command(List<String> cache, String... options) {
-        return command(HAS_JARS ? JARS : System.getProperty("java.class.path"), cache, options);
+        return command(CLASS_PATH, cache, options);
     }
 
     private static List<String> command(String classPath, List<String> cache, String... options) {
@@ -73,7 +84,8 @@ final class JvmCommand {
 
     private static List<String> cache() {
         try {
-            var folder = TestCluster.emptyFolder("aot-cache");
+            var folder = TestCluster.emptyFolder(FOLDER.getFileName().toString());
+            writeTrainingJar();
             var file = folder.resolve("classes.aot");
             train(folder, file);
             return Files.exists(file)
@@ -87,12 +99,25 @@ final class JvmCommand {
         }
     }
 
+    private static void writeTrainingJar() throws IOException {
+        var name = CacheTraining.class.getName().replace('.', '/') + ".class";
+        try (var jar = new JarOutputStream(Files.newOutputStream(TRAINING_JAR));
+                var bytes =
+                        Objects.requireNonNull(JvmCommand.class.getResourceAsStream("/" + name))) {
+            jar.putNextEntry(new JarEntry(name));
+            bytes.transferTo(jar);
+        }
+    }
+
     /// Starts a whole cluster in one process, uses it once, and ends it in order.
     private static void train(Path folder, Path file) throws IOException, InterruptedException {
         int offset = UpCluster.freeOffset();
         // With profiles, each process would begin by compiling the methods of all roles.
         var noProfiles = List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTRecordTraining");
         var command = command(noProfiles, "-Xmx1g", "-XX:AOTCacheOutput=" + file);
+        command.set(command.size() - 1, CacheTraining.class.getName());
+        command.add(folder.resolve("broker").toString());
+        Ports.free(2).forEach(port -> command.add(port.toString()));
         command.addAll(List.of("up", "--with-parent", "--data", folder.resolve("data").toString()));
         command.addAll(List.of("--port-offset", Integer.toString(offset)));
         var log = folder.resolve("up.log");

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
@@ -212,6 +213,7 @@ class SecuredKafkaE2E {
         }
     }
 
+    @Tag("soak")
     @Test
     @Order(Integer.MAX_VALUE)
     void nothingIsLostOrDoubledWhenThePartitionsLeaderIsKilledDuringAHandover() throws Exception {
