@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.regex.MatchResult;
@@ -52,20 +53,21 @@ record Documents(Map<String, String> texts, Predicate<String> exists) {
     /// Comments cite decisions by number and documents by path; each must exist.
     List<Finding> checkCitations(List<Source> sources) {
         var found = new ArrayList<Finding>();
+        var known = numbers().keySet();
         for (var source : sources) {
             for (var comment : Comments.commentsOf(source)) {
-                checkCitations(source, comment, found);
+                checkCitations(source, comment, known, found);
             }
         }
         return found;
     }
 
-    private void checkCitations(Source source, Comments.Comment comment, List<Finding> found) {
-        var known = numbers();
+    private void checkCitations(
+            Source source, Comments.Comment comment, Set<String> known, List<Finding> found) {
         CITED.matcher(comment.text())
                 .results()
                 .map(cited -> cited.group(1))
-                .filter(number -> !known.containsKey(number))
+                .filter(number -> !known.contains(number))
                 .map(number -> "cites decision %s, which does not exist".formatted(number))
                 .forEach(message -> found.add(source.at(comment.line(), message)));
         DOCUMENT.matcher(comment.text())

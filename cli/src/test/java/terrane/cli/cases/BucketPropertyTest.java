@@ -101,7 +101,7 @@ class BucketPropertyTest {
             session.execute(INSERT.formatted(1, "r >= 600 OR r % 97 = 0"));
             session.execute("DELETE FROM t WHERE v = 7");
             var all = Stream.concat(SMALL.stream(), OTHERS.stream()).toList();
-            for (int step = half; step < Dice.rounds(all.size()); step += 2) {
+            for (int step = half; step < Dice.steps(all.size()); step += 2) {
                 String query = sql(all.get(step % all.size()));
                 if (step % all.size() < SMALL.size()) {
                     assertThat(session.rowsOfPieces(query))

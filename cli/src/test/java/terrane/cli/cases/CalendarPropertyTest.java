@@ -169,7 +169,8 @@ class CalendarPropertyTest {
         try (var session = cluster.open("calendar_values")) {
             fill(session);
             for (String value : COMPUTED) {
-                for (String table : List.of("t0", "t9")) {
+                for (int round = 0; round < Dice.rounds(2); round++) {
+                    String table = (round + COMPUTED.indexOf(value)) % 2 == 0 ? "t0" : "t9";
                     String zone = zone();
                     String query =
                             "SELECT n, max((%s))::STRING FROM %s GROUP BY n"

@@ -212,14 +212,17 @@ final class CaseSession implements AutoCloseable {
         var answer = runOnce(query);
         assertThat(answer.error()).as(query).isEqualTo(expected.error());
         assertThat(answer.types()).as(query).isEqualTo(expected.types());
-        assertThat(unsigned(answer))
-                .as("%s with %s", query, context)
-                .containsExactlyInAnyOrderElementsOf(unsigned(expected));
+        // The assertion takes the square of the rows, but says best what differs.
+        if (!unsigned(answer).equals(unsigned(expected))) {
+            assertThat(unsigned(answer))
+                    .as("%s with %s", query, context)
+                    .containsExactlyInAnyOrderElementsOf(unsigned(expected));
+        }
         return answer;
     }
 
     private static List<String> unsigned(Answer answer) {
-        return answer.rows().stream().map(row -> row.replace("-nan", "nan")).toList();
+        return answer.rows().stream().map(row -> row.replace("-nan", "nan")).sorted().toList();
     }
 
     /// How many rows the regions have sent for a query, which must be cut.

@@ -7,9 +7,12 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 import terrane.core.time.SystemClock;
 
+import tools.jackson.databind.JsonNode;
+
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 
@@ -108,6 +111,14 @@ class DeleteSeriesTest {
         }
     }
 
+    private static List<String> sortedTexts(Collection<JsonNode> series) {
+        return series.stream()
+                .map(each ->
+                        each.propertyStream().map(Object::toString).sorted().toList().toString())
+                .sorted()
+                .toList();
+    }
+
     private static void assertListsWhatIsLeft(CaseSession session, String selector)
             throws IOException, InterruptedException {
         var left =
@@ -127,7 +138,7 @@ class DeleteSeriesTest {
                 CaseSession.JSON
                         .readTree(ask(session, "series", "match[]=" + selector))
                         .get("data");
-        assertThat(Set.copyOf(series.values())).isEqualTo(Set.copyOf(left.findValues("metric")));
+        assertThat(sortedTexts(series.values())).isEqualTo(sortedTexts(left.findValues("metric")));
         var names =
                 CaseSession.JSON
                         .readTree(ask(session, "labels", "match[]=" + selector))

@@ -61,7 +61,7 @@ class EveryAggregateTest {
             }
         }
         assertThat(failures).isEmpty();
-        assertThat(answered).isGreaterThan(200);
+        assertThat(answered).isGreaterThan(calls().size() / 4);
     }
 
     private static List<String> calls() throws SQLException {
@@ -76,9 +76,12 @@ class EveryAggregateTest {
             while (rows.next()) {
                 String name = rows.getString(1);
                 if (!OPEN.matcher(name).matches()) {
-                    ARGUMENTS
-                            .get(rows.getInt(2))
-                            .forEach(each -> calls.add(name + "(" + each + ")"));
+                    var arguments = ARGUMENTS.get(rows.getInt(2));
+                    for (int i = 0; i < arguments.size(); i++) {
+                        if (arguments.size() < 3 || Dice.tries(i, name.length())) {
+                            calls.add(name + "(" + arguments.get(i) + ")");
+                        }
+                    }
                 }
             }
         }

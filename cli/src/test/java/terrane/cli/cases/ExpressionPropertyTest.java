@@ -87,7 +87,7 @@ class ExpressionPropertyTest {
         var failures = new ArrayList<String>();
         try (var session = cluster.open("expression_property")) {
             session.execute(TABLES);
-            for (int round = 0; round < Dice.rounds(Dice.ZONES.size()); round++) {
+            for (int round = 0; round < Dice.steps(Dice.ZONES.size()); round++) {
                 var zone =
                         "SET time_zone = '%s'".formatted(Dice.ZONES.get(round % Dice.ZONES.size()));
                 session.execute(zone);

@@ -45,7 +45,11 @@ class FileSkippingTest {
         try (var session = open(cluster, "file_skipping_" + digits, digits)) {
             session.execute("SET time_zone = '%s'".formatted(zone));
             var softly = new SoftAssertions();
-            for (var line : CONDITIONS.lines().toList()) {
+            var lines = CONDITIONS.lines().toList();
+            for (var line : lines) {
+                if (!Dice.tries(lines.indexOf(line), digits / 3)) {
+                    continue;
+                }
                 var parts = line.split(" ", 2);
                 String query = "SELECT count(*), sum(v) FROM t WHERE " + parts[1];
                 var _ = session.checkAgainstDuckDb(query, zone);

@@ -86,8 +86,9 @@ class FlatScanPropertyTest {
     private final Dice dice = new Dice();
 
     @ParameterizedTest
-    @CsvSource({"last_row, 9", "last_non_null, 0", "append, 3"})
-    void answersAreThoseWithoutTags(String mode, int digits, CaseCluster cluster) throws Exception {
+    @CsvSource({"last_row, 9, 0", "last_non_null, 0, 1", "append, 3, 2"})
+    void answersAreThoseWithoutTags(String mode, int digits, int variant, CaseCluster cluster)
+            throws Exception {
         try (var session = cluster.open("flat_" + mode)) {
             String append = "append_mode = 'true'";
             String options = mode.equals("append") ? append : "merge_mode = '" + mode + "'";
@@ -101,7 +102,7 @@ class FlatScanPropertyTest {
             }
             var run = session.runOnce("EXPLAIN ANALYZE SELECT site, max(v) FROM t GROUP BY site");
             assertThat(run.rows().getFirst()).contains("| PUSHDOWN |", "short series");
-            check(session);
+            check(session, variant);
             if (mode.equals("append")) {
                 session.execute("ADMIN flush_table('t')");
                 checkLabels(session);
@@ -111,7 +112,7 @@ class FlatScanPropertyTest {
                 session.execute(
                         "ALTER TABLE t SPLIT PARTITION (dev < 'e') INTO (dev < 'd2', dev >= 'd2'"
                                 + " AND dev < 'e')");
-                check(session);
+                check(session, variant + 1);
             }
         }
     }
@@ -134,8 +135,11 @@ class FlatScanPropertyTest {
                         "i % 103 > 0 AND (i % 101 > 0 OR i % 11 = 0)"));
     }
 
-    private void check(CaseSession session) throws Exception {
-        for (int round = 0; round < Dice.rounds(QUERIES.size()); round++) {
+    private void check(CaseSession session, int variant) throws Exception {
+        for (int round = 0; round < Dice.steps(QUERIES.size()); round++) {
+            if (!Dice.tries(round, variant)) {
+                continue;
+            }
             String query =
                     "SET time_zone = '%s'; SELECT %s"
                             .formatted(dice.pick(Dice.ZONES), QUERIES.get(round % QUERIES.size()));

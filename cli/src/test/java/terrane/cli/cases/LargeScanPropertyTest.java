@@ -222,7 +222,7 @@ FROM range($rows) r(i)
     }
 
     private void compare(CaseSession session, List<String> queries) throws Exception {
-        for (int round = 0; round < Dice.rounds(45); round++) {
+        for (int round = 0; round < Math.max(queries.size(), Dice.rounds(45)); round++) {
             var query =
                     expand(queries.get(round % queries.size()))
                             .replace("$limit", dice.pick(List.of("1", "7", "100", "300", "1500")));

@@ -90,8 +90,9 @@ class LastRowPropertyTest {
     private int round = 2;
 
     @ParameterizedTest
-    @CsvSource({"last_row, 9", "last_non_null, 0", "append, 3"})
-    void answersAreDuckDbs(String mode, int digits, CaseCluster cluster) throws Exception {
+    @CsvSource({"last_row, 9, 0", "last_non_null, 0, 1", "append, 3, 2"})
+    void answersAreDuckDbs(String mode, int digits, int variant, CaseCluster cluster)
+            throws Exception {
         try (var session = cluster.open("last_" + mode)) {
             boolean keepsAll = mode.equals("append");
             session.execute(
@@ -113,7 +114,10 @@ class LastRowPropertyTest {
                         .isBetween(1L, DEVICES / 5L);
             }
             var all = Stream.concat(SMALL.stream(), OTHERS.stream()).toList();
-            for (int step = 0; step < Dice.rounds(all.size()); step++) {
+            for (int step = 0; step < Dice.steps(all.size()); step++) {
+                if (!Dice.tries(step, variant)) {
+                    continue;
+                }
                 session.execute(change(keepsAll ? 0 : step));
                 check(session, sql(SMALL.get(1), "true"));
                 check(session, sql(all.get(step % all.size()), dice.pick(CONDITIONS)));

@@ -62,7 +62,7 @@ class ManyGroupsPropertyTest {
             session.execute("ADMIN flush_table('t')");
             session.execute(INSERT.formatted(1, "r >= 36 OR d >= 17000 OR d % 97 = 0"));
             session.execute("DELETE FROM t WHERE v = 7");
-            for (int step = 0; step < Dice.rounds(QUERIES.size()); step++) {
+            for (int step = 0; step < Dice.steps(QUERIES.size()); step++) {
                 String query = sql(QUERIES.get(step % QUERIES.size()));
                 assertThat(session.rowsSent(query))
                         .as("%s with %s", query, dice)

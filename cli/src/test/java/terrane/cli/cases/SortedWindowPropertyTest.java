@@ -235,7 +235,7 @@ class SortedWindowPropertyTest {
     void windowsAreDuckDbs() throws Exception {
         fill("few", 9, 12, 300);
         int count = OF_PEERS.size() + OF_ROWS.size();
-        for (int step = 0; step < Dice.rounds(count); step++) {
+        for (int step = 0; step < Dice.steps(count); step++) {
             String windows =
                     "%s a, %s b".formatted(window(step % count), window(dice.below(count)));
             // The weights tell the rows apart.
@@ -376,7 +376,7 @@ class SortedWindowPropertyTest {
     @Test
     void smallGroupsAreDuckDbs() throws Exception {
         fill("many", 3, 80, 720);
-        for (int step = 0; step < Dice.rounds(SMALL_GROUPS.size()); step++) {
+        for (int step = 0; step < Dice.steps(SMALL_GROUPS.size()); step++) {
             var query = SMALL_GROUPS.get(step % SMALL_GROUPS.size());
             checkSmall(query.replace("$", "many WHERE " + condition()), 2_000);
         }

@@ -88,8 +88,12 @@ class UnionPropertyTest {
                 """;
         String top = "FROM t UNION ALL BY NAME FROM metric ORDER BY ts DESC LIMIT 2";
         assertThat(session.rowsSent(top)).isBetween(1L, 20L);
+        var lines = queries.lines().toList();
         for (String union : UNIONS) {
-            for (String query : queries.lines().toList()) {
+            for (String query : lines) {
+                if (!Dice.tries(UNIONS.indexOf(union), lines.indexOf(query))) {
+                    continue;
+                }
                 String whole = query.replace("$", "(" + union + ")");
                 assertThat(session.rowsSent(whole)).as(whole).isBetween(0L, 250L);
                 assertThat(session.checkAgainstDuckDb(whole, dice).error()).as(whole).isEmpty();

@@ -61,7 +61,7 @@ class WindowEdgePropertyTest {
         var failures = new ArrayList<String>();
         try (var session = cluster.open("window_edge_property")) {
             var tables = EdgeTable.createAll(session, dice);
-            for (int round = 0; round < Dice.rounds(2 * 4 * Dice.ZONES.size()); round++) {
+            for (int round = 0; round < Dice.steps(2 * 4 * Dice.ZONES.size()); round++) {
                 var zone = Dice.ZONES.get(round % Dice.ZONES.size());
                 var query = query(tables.get(round % tables.size()), zone);
                 var sql = "SET time_zone = '%s'; %s".formatted(zone, query.sql());

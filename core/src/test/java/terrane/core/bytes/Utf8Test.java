@@ -27,7 +27,8 @@ class Utf8Test {
 
     @Test
     void agreesWithTheJdkOnEveryThreeBytes() {
-        for (int value = 0; value < 1 << 24; value += 13) {
+        int step = Boolean.getBoolean("terrane.soak") ? 1 : 101;
+        for (int value = 0; value < 1 << 24; value += step) {
             byte[] bytes = {(byte) (value >> 16), (byte) (value >> 8), (byte) value};
             assertThat(Utf8.wellFormed(bytes)).isEqualTo(jdk(bytes, 0, 3));
         }

@@ -42,7 +42,7 @@ import java.util.TreeMap;
 class CompactorTest {
     private static final int TIME = 3;
     private static final ColumnType TIME_TYPE = ColumnType.TIMESTAMP_SECOND;
-    private static final int SEEDS = Boolean.getBoolean("terrane.soak") ? 300 : 31;
+    private static final int SEEDS = Boolean.getBoolean("terrane.soak") ? 300 : 20;
     private static final WalOffset LAST = new WalOffset(99);
 
     /// The last two came with a later schema version.

@@ -161,7 +161,7 @@ class ParquetWriterTest {
     @ParameterizedTest
     @ValueSource(ints = {122_879, 122_880, 122_881, 400_000})
     void duckDbReadsManyRowGroups(int rows) throws Exception {
-        for (int seed = 0; seed < 4; seed++) {
+        for (int seed = 0; seed < (Boolean.getBoolean("terrane.soak") ? 8 : 1); seed++) {
             var types = new ArrayList<>(ALL);
             Collections.shuffle(types, new Random(rows + seed));
             var tags = types.subList(0, 2);

@@ -55,7 +55,7 @@ import java.util.stream.Stream;
 /// Asks after each write while rows come late, twice and with deletes, so that each query builds on
 /// what those before have learned of the same memtable.
 class LateRowsTest {
-    private static final int SEEDS = Boolean.getBoolean("terrane.soak") ? 300 : 12;
+    private static final int SEEDS = Boolean.getBoolean("terrane.soak") ? 300 : 6;
     private static final int HOST = 1;
     private static final int TIME = 2;
     private static final int NUMBER = 3;

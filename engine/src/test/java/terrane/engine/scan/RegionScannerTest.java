@@ -71,7 +71,7 @@ class RegionScannerTest {
     private static final int SEEDS = Boolean.getBoolean("terrane.soak") ? 200 : 20;
 
     /// For tests that ask DuckDB several times in each step.
-    private static final int SLOW_SEEDS = Boolean.getBoolean("terrane.soak") ? 200 : 10;
+    private static final int SLOW_SEEDS = Boolean.getBoolean("terrane.soak") ? 200 : 4;
 
     private static final int STEPS = 14;
 

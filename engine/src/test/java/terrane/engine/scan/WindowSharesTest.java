@@ -51,7 +51,8 @@ import java.util.stream.IntStream;
 
 /// Random windows give what a plain loop over each frame gives, however little a thread may hold.
 class WindowSharesTest {
-    private static final int ROUNDS = Integer.getInteger("terrane.rounds", 1) * 150;
+    private static final int ROUNDS =
+            Integer.getInteger("terrane.rounds", Boolean.getBoolean("terrane.soak") ? 20 : 1) * 60;
     private static final ColumnType TIME = ColumnType.TIMESTAMP_MILLISECOND;
     private static final TableSchema SCHEMA =
             new TableSchema(

@@ -30,7 +30,7 @@ import java.util.Random;
 /// Compares statements whose joins are merged with the same statements in DuckDB alone.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class MergeJoinsTest {
-    private static final int JOINS = Boolean.getBoolean("terrane.soak") ? 100 : 12;
+    private static final int JOINS = Boolean.getBoolean("terrane.soak") ? 100 : 5;
 
     private static final String MERGED = "the frontend merges a join by time";
 

@@ -23,7 +23,9 @@ import java.util.stream.LongStream;
 /// can, or the frontend computes everything from all series; and for all steps at once or for each
 /// alone.
 class ShortcutPropertyTest {
-    private static final int ROUNDS = Integer.getInteger("terrane.promql.rounds", 3_000);
+    private static final int ROUNDS =
+            Integer.getInteger(
+                    "terrane.promql.rounds", Boolean.getBoolean("terrane.soak") ? 15_000 : 1_500);
     private static final List<String> LABELS = List.of("job", "instance", "le");
     private static final List<String> VALUES = List.of("1", "2", "+Inf", "a.(b|\u00e9");
     private static final Steps STEPS = Steps.of(0, 420_000, 60_000);

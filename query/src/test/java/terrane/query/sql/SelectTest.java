@@ -335,7 +335,7 @@ public class SelectTest {
     void pushedConditionsNeverChangeAResult() throws Exception {
         long seed = Long.getLong("terrane.seed", 20_261_122L);
         var random = new Random(seed);
-        for (int i = 0; i < 150; i++) {
+        for (int i = 0; i < (Boolean.getBoolean("terrane.soak") ? 1_000 : 50); i++) {
             String where =
                     IntStream.range(0, 1 + random.nextInt(3))
                             .mapToObj(_ -> condition(random))

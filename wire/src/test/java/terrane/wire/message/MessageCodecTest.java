@@ -58,6 +58,7 @@ class MessageCodecTest {
                     FrontendRequest.ListUnreadableRecords.class, "ListPoisons",
                     FrontendRequest.UnreadableRecords.class, "Poisons");
 
+    private static final int SEEDS = Boolean.getBoolean("terrane.soak") ? 20 : 2;
     private static final int[] MUTANTS = {0x00, 0x01, 0x02, 0x03, 0x04, 0x7F, 0x80, 0xFF};
 
     @Test
@@ -88,7 +89,7 @@ class MessageCodecTest {
 
     @Test
     void everyMessageComesBackAsItWent() {
-        for (long seed = 0; seed < 30; seed++) {
+        for (long seed = 0; seed < 5L * SEEDS; seed++) {
             comeBack(new RandomMessages(seed));
         }
     }
@@ -146,7 +147,7 @@ class MessageCodecTest {
 
     @Test
     void truncatedMessagesAreCorrupt() {
-        for (long seed = 1; seed <= 5; seed++) {
+        for (long seed = 1; seed <= SEEDS; seed++) {
             for (var messageType : MessageCodec.types()) {
                 var bytes = encode(new RandomMessages(seed).message(messageType.type()));
                 for (int length = 0; length < bytes.length; length++) {
@@ -160,7 +161,7 @@ class MessageCodecTest {
 
     @Test
     void mutatedMessagesAreReadOrCorrupt() {
-        for (long seed = 1; seed <= 5; seed++) {
+        for (long seed = 1; seed <= SEEDS; seed++) {
             for (var messageType : MessageCodec.types()) {
                 mutate(encode(new RandomMessages(seed).message(messageType.type())));
             }

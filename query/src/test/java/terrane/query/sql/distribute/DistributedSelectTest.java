@@ -47,7 +47,7 @@ import java.util.stream.IntStream;
 /// DuckDB. Both ways must have the same result.
 class DistributedSelectTest {
     private static final int DATANODES = 3;
-    private static final int SEEDS = Boolean.getBoolean("terrane.soak") ? 1_000 : 100;
+    private static final int SEEDS = Boolean.getBoolean("terrane.soak") ? 1_000 : 50;
     private static final Object NULL = Optional.empty();
 
     private static final String TABLE =

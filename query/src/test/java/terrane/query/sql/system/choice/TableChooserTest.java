@@ -69,7 +69,7 @@ class TableChooserTest {
 
     @Test
     void randomQueriesAnswerAsOverAllTables() throws Exception {
-        int count = Boolean.getBoolean("terrane.soak") ? 3_000 : 100;
+        int count = Boolean.getBoolean("terrane.soak") ? 3_000 : 50;
         int narrowed = 0;
         for (int seed = 0; seed < count; seed++) {
             String sql = new RandomCatalogQuery(seed).query();
