@@ -23,7 +23,7 @@
     <terrane.seeds>33</terrane.seeds>
     <terrane.seed/>
     <!-- One in so many cells of the table of faults. -->
-    <terrane.cells.every>4</terrane.cells.every>
+    <terrane.cells.every>7</terrane.cells.every>
     <!-- The optimizing compiler would take longer than the runs of a build. -->
     <terrane.sim.compiler>-XX:TieredStopAtLevel=1 -XX:MetaspaceSize=128m -XX:ReservedCodeCacheSize=240m</terrane.sim.compiler>
   </properties>

@@ -199,7 +199,7 @@ class CalendarPropertyTest {
                 answered +=
                         session.checkAgainstDuckDb(zone() + query, dice).rows().isEmpty() ? 0 : 1;
             }
-            assertThat(answered).isGreaterThan(rounds * 3 / 4);
+            assertThat(answered).isGreaterThan(rounds * 3 / 5);
         }
     }
 

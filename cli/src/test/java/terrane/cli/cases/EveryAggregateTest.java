@@ -10,6 +10,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /// Each of DuckDB's aggregates has one result in all methods, with whatever arguments it takes.
 /// Pieces and datanodes know some of them by name, and a name may have further forms.
@@ -76,15 +77,17 @@ class EveryAggregateTest {
             while (rows.next()) {
                 String name = rows.getString(1);
                 if (!OPEN.matcher(name).matches()) {
-                    var arguments = ARGUMENTS.get(rows.getInt(2));
-                    for (int i = 0; i < arguments.size(); i++) {
-                        if (arguments.size() < 3 || Dice.tries(i, name.length())) {
-                            calls.add(name + "(" + arguments.get(i) + ")");
-                        }
-                    }
+                    calls.addAll(calls(name, ARGUMENTS.get(rows.getInt(2))));
                 }
             }
         }
         return calls;
+    }
+
+    private static List<String> calls(String name, List<String> arguments) {
+        return IntStream.range(0, arguments.size())
+                .filter(i -> arguments.size() < 3 || Dice.tries(i, name.length()))
+                .mapToObj(i -> name + "(" + arguments.get(i) + ")")
+                .toList();
     }
 }

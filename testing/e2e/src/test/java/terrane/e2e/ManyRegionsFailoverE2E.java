@@ -47,7 +47,9 @@ class ManyRegionsFailoverE2E {
     /// The lease (3 s) and half a second.
     private static final Duration FOLLOWED_FAILOVER_MAX = Duration.ofMillis(3_000 + 500);
 
+    /// `WalEntryDistributorTest` is the short form.
     @Test
+    @Tag("soak")
     void aKilledLeaderOfManyRegionsIsReplacedByOnePassOverTheLog() throws Exception {
         measure(16, 0, BUSY_MAX, BUSY_READ_MAX);
     }

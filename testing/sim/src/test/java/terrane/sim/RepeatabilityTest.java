@@ -64,7 +64,9 @@ class RepeatabilityTest {
                 var report = new SimulationRun(scenario, seed).execute();
                 digests.add("%s %d %s".formatted(scenario.name(), seed, report.digest()));
             }
-            for (var scenario : RecoveryRun.SCENARIOS) {
+            // The last has both disasters, and splits.
+            for (var scenario :
+                    seeds == 1 ? List.of(RecoveryRun.SCENARIOS.getLast()) : RecoveryRun.SCENARIOS) {
                 var report = new RecoveryRun(scenario, seed).execute();
                 digests.add("%s %d %s".formatted(scenario, seed, report.digest()));
             }

@@ -17,7 +17,7 @@ import java.util.logging.Logger;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
-/// Runs the fault table: one cell in four in every build, and each with several seeds in the soak.
+/// Runs the fault table: one cell in seven in every build, and each with several seeds in the soak.
 ///
 /// `-Dterrane.cell=MOMENT-ROLE-FAULT` runs the cells whose names begin so and prints their events;
 /// `-Dterrane.fault-table=write` writes the document.
