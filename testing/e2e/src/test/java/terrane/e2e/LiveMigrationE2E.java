@@ -13,7 +13,7 @@ import terrane.e2e.load.Mover;
 /// The four regions of two tables move again and again between datanodes. Eight writers and two
 /// readers notice nothing but higher latency.
 class LiveMigrationE2E {
-    private static final int MIGRATIONS = Boolean.getBoolean("terrane.soak") ? 25 : 8;
+    private static final int MIGRATIONS = Boolean.getBoolean("terrane.soak") ? 25 : 12;
 
     @Test
     @Tag("soak")

@@ -30,6 +30,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 
 /// Eight writers and two readers on the four regions of [LoadTables], from [#start] to
 /// [#finishAndCheck].
@@ -39,6 +40,9 @@ public final class Load implements AutoCloseable {
 
     /// Rows for each of a writer's two keys in one request.
     private static final int ROWS = 3;
+
+    /// A history with fewer acknowledged requests proves little.
+    private static final int WRITES_MIN = 300;
 
     /// A writer reads its own rows after this many writes.
     private static final int WRITES_PER_READ = 16;
@@ -270,6 +274,12 @@ public final class Load implements AutoCloseable {
     /// after the cluster was restarted.
     public CheckResult finishAndCheck()
             throws IOException, InterruptedException, ExecutionException {
+        await("the writers have written enough")
+                .atMost(PROGRESS_TIMEOUT)
+                .pollDelay(Duration.ZERO)
+                .until(() ->
+                        LongStream.of(acknowledged()).sum() >= WRITES_MIN
+                                || running.stream().anyMatch(Future::isDone));
         stopping = true;
         for (var client : running) {
             client.get();
