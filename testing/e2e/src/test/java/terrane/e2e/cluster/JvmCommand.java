@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 /// The beginning of every command that runs Terrane in a JVM of its own.
 ///
 /// The tests start a few hundred JVMs, so the first use runs a cluster for a moment and has the JVM
-/// keep its classes in an AOT cache. That halves the processor time until a role is ready.
+/// keep its classes in an AOT cache.
 final class JvmCommand {
     /// Options for a small JVM that starts quickly.
     private static final List<String> OPTIONS =
