@@ -229,8 +229,8 @@ public final class QueryPlanner {
                 ability);
     }
 
-    /// The pieces that a statement shares with those for other times. Other methods have the times
-    /// in their SQL.
+    /// The pieces that a statement shares with those for other times and values. Other methods have
+    /// these in their SQL.
     private Optional<QueryPlan> ofTemplate(
             Select select, Session session, Map<Method, String> excluded, ScanAbility ability)
             throws InterruptedException {
@@ -238,22 +238,25 @@ public final class QueryPlanner {
             return Optional.empty();
         }
         var tables = ReadableTables.of(cache, session.client());
-        var timed =
+        var shared =
                 plans.analyzeTemplate(
                         select.sql(),
                         select.schema(),
                         session.timeZone(),
                         tables,
                         session.variables());
-        if (timed.isEmpty()) {
+        if (shared.isEmpty()) {
             return Optional.empty();
         }
-        var normal = planner.limits().normalized(timed.get().select());
+        var normal = planner.limits().normalized(shared.get().select());
         var ownExcluded = new HashMap<>(excluded);
-        return inScans(normal, hasIntervals, ownExcluded, ability).orElse(null)
-                        instanceof QueryPlan.Pushdown plan
-                ? timed.get().narrow(plan.select()).map(plan::with)
-                : Optional.empty();
+        var cut = pieces(normal, ownExcluded, ability).flatMap(shared.get()::bind);
+        if (cut.isEmpty()) {
+            return Optional.empty();
+        }
+        var pushdown = pushdown(normal, cut.get(), ownExcluded, ability);
+        return inScans(normal, pushdown, hasIntervals, ownExcluded)
+                .filter(QueryPlan.Pushdown.class::isInstance);
     }
 
     /// @param mayHaveParts whether it may run as several statements
@@ -263,7 +266,8 @@ public final class QueryPlanner {
             Map<Method, String> excluded,
             ScanAbility ability)
             throws InterruptedException {
-        var plan = inScans(select, mayHaveParts, excluded, ability);
+        excluded.remove(Method.PUSHDOWN, NEEDLESS_ROWS); // the parts have failed
+        var plan = inScans(select, pushdown(select, excluded, ability), mayHaveParts, excluded);
         if (plan.isEmpty() && mayHaveParts) {
             plan = percentilesFirst(select, excluded);
         }
@@ -273,12 +277,10 @@ public final class QueryPlanner {
     /// As pieces, or in parts for its LIMIT.
     private Optional<QueryPlan> inScans(
             AnalyzedSelect select,
+            Optional<QueryPlan.Pushdown> pushdown,
             boolean mayHaveParts,
-            Map<Method, String> excluded,
-            ScanAbility ability)
+            Map<Method, String> excluded)
             throws InterruptedException {
-        excluded.remove(Method.PUSHDOWN, NEEDLESS_ROWS); // the parts have failed
-        var pushdown = pushdown(select, excluded, ability);
         if (pushdown.filter(plan -> plan.select().hasOnlyFirstRows(Keyset.OFFSET_MIN))
                 .isPresent()) {
             return Optional.of(pushdown.get());
@@ -558,6 +560,14 @@ public final class QueryPlanner {
     private Optional<QueryPlan.Pushdown> pushdown(
             AnalyzedSelect select, Map<Method, String> excluded, ScanAbility ability)
             throws InterruptedException {
+        var cut = pieces(select, excluded, ability);
+        return cut.isEmpty() ? Optional.empty() : pushdown(select, cut.get(), excluded, ability);
+    }
+
+    /// A cut that the cluster's format level allows.
+    private Optional<CutSelect> pieces(
+            AnalyzedSelect select, Map<Method, String> excluded, ScanAbility ability)
+            throws InterruptedException {
         if (!select.readsOnlyTables()) {
             excluded.putIfAbsent(Method.PUSHDOWN, NOT_ONLY_TABLES);
         } else if (!excluded.containsKey(Method.PUSHDOWN)
@@ -575,8 +585,15 @@ public final class QueryPlanner {
                 && !cache.level().hasIfAvailable(FormatLevel.TOP_OF_SPANS)) {
             cut = cut.map(CutSelect::withoutTopOfSpans);
         }
+        return cut;
+    }
+
+    /// Finds the regions and the limits of a cut.
+    private Optional<QueryPlan.Pushdown> pushdown(
+            AnalyzedSelect select, CutSelect cut, Map<Method, String> excluded, ScanAbility ability)
+            throws InterruptedException {
         var leaders = new HashMap<String, List<LeaderHint>>();
-        for (var piece : cut.map(CutSelect::pieces).orElse(List.of())) {
+        for (var piece : cut.pieces()) {
             var known = leaders(piece.table(), piece.request().rows().predicates());
             if (known.isEmpty()) {
                 excluded.put(Method.PUSHDOWN, NO_LEADER);
@@ -584,31 +601,28 @@ public final class QueryPlanner {
             }
             leaders.put(piece.relation(), known.get());
         }
-        if (cut.isEmpty()) {
-            return Optional.empty();
-        }
         var regions = leaders.values().stream().flatMap(List::stream).toList();
         int readerCount = byReaders(regions).size();
         var limits =
                 excluded.containsKey(Method.DATANODE)
                         ? PieceLimits.NONE
-                        : PieceLimits.of(cut.get(), readerCount <= 1, select.hasOneMention());
+                        : PieceLimits.of(cut, readerCount <= 1, select.hasOneMention());
         boolean takesPeriods =
-                cut.get().takesPeriods() && cache.level().hasIfAvailable(FormatLevel.PERIODS);
+                cut.takesPeriods() && cache.level().hasIfAvailable(FormatLevel.PERIODS);
         boolean mayRefuse = ability.isFirstCut() && ability != ScanAbility.CLASSES;
         limits =
-                limits.with(Limit.LAST_ROWS, mayRefuse && !cut.get().hasNearestRows())
-                        .with(Limit.BUCKETS, mayRefuse && mayHaveBuckets(cut.get()))
+                limits.with(Limit.LAST_ROWS, mayRefuse && !cut.hasNearestRows())
+                        .with(Limit.BUCKETS, mayRefuse && mayHaveBuckets(cut))
                         .with(
                                 Limit.CLASSES,
-                                cut.get().mayHaveClasses()
+                                cut.mayHaveClasses()
                                         && cache.level().hasIfAvailable(FormatLevel.PERIODS))
                         .with(
                                 Limit.ROW_SHARE,
                                 readerCount <= PieceLimits.ROW_SHARE_READERS_MAX
                                         && cache.level().hasIfAvailable(FormatLevel.BUCKETS))
                         .withPeriods(takesPeriods);
-        return Optional.of(new QueryPlan.Pushdown(cut.get(), leaders, limits));
+        return Optional.of(new QueryPlan.Pushdown(cut, leaders, limits));
     }
 
     private boolean mayHaveBuckets(CutSelect cut) throws InterruptedException {

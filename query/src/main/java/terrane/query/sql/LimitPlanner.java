@@ -119,19 +119,20 @@ public final class LimitPlanner {
 
     /// @return empty unless the SELECT can run for one interval of time after the other
     public Optional<TimeLimit> timeLimit(AnalyzedSelect select) throws InterruptedException {
-        if (!hasOneScan(select) || !TimeLimit.isPossible(select.root())) {
-            return Optional.empty();
-        }
         var known = select.timeLimit;
         if (known == null) {
-            var scan = select.scans().getFirst();
-            var found =
-                    planner.bind(
-                            binder -> TimeLimit.of(select.root(), scan, binder, select.analyzedAt));
-            known = new ParsedQuery<>(found, "");
+            known = new ParsedQuery<>(findTimeLimit(select), "");
             select.timeLimit = known;
         }
         return known.query();
+    }
+
+    private Optional<TimeLimit> findTimeLimit(AnalyzedSelect select) throws InterruptedException {
+        if (!hasOneScan(select) || !TimeLimit.isPossible(select.root())) {
+            return Optional.empty();
+        }
+        var scan = select.scans().getFirst();
+        return planner.bind(binder -> TimeLimit.of(select.root(), scan, binder, select.analyzedAt));
     }
 
     /// @return empty unless the SELECT should search for the keys of its rows. Intervals are faster

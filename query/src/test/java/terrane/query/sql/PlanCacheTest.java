@@ -18,7 +18,7 @@ import terrane.core.time.SystemClock;
 import terrane.duckdb.DuckDatabase;
 import terrane.query.plan.TableLookup;
 import terrane.query.sql.dialect.SessionVariables;
-import terrane.query.sql.template.TimedSelect;
+import terrane.query.sql.template.SharedSelect;
 
 import java.nio.file.Path;
 import java.time.Instant;
@@ -132,7 +132,7 @@ class PlanCacheTest {
         assertThat(plan(range)).isSameAs(plan(range));
     }
 
-    private Optional<TimedSelect> template(String sql, int day) throws InterruptedException {
+    private Optional<SharedSelect> template(String sql, int day) throws InterruptedException {
         String range = "$1 >= '2026-01-0%d' AND $1 < TIMESTAMP '2026-02-0%1$d'".formatted(day);
         String filled = sql.replaceAll("([\\w.]+)@", range);
         return plans.analyzeTemplate(
@@ -154,7 +154,7 @@ class PlanCacheTest {
             var cut = planner.cut(second.select(), true).query().orElseThrow();
 
             assertThat(second.select()).as(sql).isSameAs(first.select());
-            assertThat(second.narrow(cut).orElseThrow().pieces())
+            assertThat(second.bind(cut).orElseThrow().pieces())
                     .extracting(piece -> piece.request().rows().times())
                     .containsOnly(new TimeRange(1_767_312_000_000L, 1_769_990_399_999L));
         }
@@ -173,7 +173,7 @@ class PlanCacheTest {
         var timed = template(join.formatted("ts@"), 1).orElseThrow();
         var cut = planner.cut(timed.select(), true).query().orElseThrow();
 
-        assertThat(timed.narrow(cut).orElseThrow().pieces())
+        assertThat(timed.bind(cut).orElseThrow().pieces())
                 .hasSizeGreaterThan(1)
                 .allMatch(piece ->
                         piece.request().rows().times().equals(TimeRange.ALL)
@@ -201,7 +201,7 @@ class PlanCacheTest {
                         "WITH t AS (SELECT now() AS ts) SELECT 1 FROM t WHERE ts@",
                         "SELECT current_user FROM t WHERE ts@",
                         "SELECT n FROM nothing WHERE ts@")) {
-            assertThat(template(sql, 1)).as(sql).isEmpty();
+            assertThat(template(sql, 1).flatMap(SharedSelect::times)).as(sql).isEmpty();
         }
     }
 

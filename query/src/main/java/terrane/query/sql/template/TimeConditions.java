@@ -213,7 +213,7 @@ public final class TimeConditions {
                 .flatMap(item -> tableOfTime(query.from(), item.path()));
     }
 
-    private static boolean hasName(Expr item, String name) {
+    static boolean hasName(Expr item, String name) {
         return item.alias()
                 .or(() ->
                         Optional.of(item)
