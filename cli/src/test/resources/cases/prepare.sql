@@ -94,3 +94,18 @@ PREPARE same AS SELECT $1, $2, $3 / 2;
 
 EXECUTE same ('2024-10-27T01:30:00.000000001Z'::TIMESTAMP(9), TIMESTAMP '2024-07-01 12:00:00', 2 + 3);
 | 2024-10-27T01:30:00.000000001Z | 2024-07-01T10:00:00Z | 2 |
+
+-- Parameters stand where DuckDB needs a type or a constant.
+CREATE TABLE nanos (ts TIMESTAMP(9) TIME INDEX, v DOUBLE);
+
+INSERT INTO nanos VALUES ('1970-01-01T00:00:01Z', 1), ('1970-01-01T00:00:02Z', 2), ('1970-01-01T00:00:03Z', 4);
+
+PREPARE late AS SELECT percentile_cont($1) WITHIN GROUP (ORDER BY v) FROM nanos WHERE ts >= to_timestamp($2);
+
+EXECUTE late (0.5, 2);
+| 3.0 |
+
+PREPARE spans FROM 'SELECT max(v) RANGE ? FROM nanos ALIGN ?';
+
+EXECUTE spans USING '1h', '1h';
+| 4.0 |

@@ -138,6 +138,14 @@ class TimeTemplatePropertyTest {
                 "('%s'::timestamp)".formatted(local),
                 "CAST('%s' AS TIMESTAMP)".formatted(local),
                 "from_unixtime(%d)".formatted(Math.abs(time.getEpochSecond())),
+                "to_timestamp(%d)%s".formatted(Math.abs(time.getEpochSecond()), shift()),
+                "to_timestamp(%s)".formatted((double) Math.abs(time.getEpochSecond())),
+                "TIMESTAMP '%s'%s".formatted(local, shift()),
+                "'%s'::timestamptz%s".formatted(time, shift()),
                 Long.toString(ChronoUnit.MILLIS.between(Instant.EPOCH, time)));
+    }
+
+    private String shift() {
+        return dice.pick("", " - INTERVAL '1 hour'", " + INTERVAL 1 DAY", " - '1d'::interval");
     }
 }

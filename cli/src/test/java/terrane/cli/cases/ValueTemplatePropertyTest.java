@@ -20,6 +20,7 @@ class ValueTemplatePropertyTest {
             ts, v - lag(v) OVER (ORDER BY ts) FROM t WHERE k = $k AND id IN ($n, 2)
             ts, v + 1 FROM t WHERE k = $k ORDER BY ts DESC LIMIT 2
             sum(v + 1) FROM metric WHERE k = $k
+            k, sum(v + 1) FROM t WHERE k = ANY(ARRAY[$k, $j]) GROUP BY k
             ts, v - lag(v) OVER (PARTITION BY k ORDER BY ts) FROM metric WHERE k IN ($k, $j)
             m FROM peaks WHERE host = $k
             count(*), sum(a.v) FROM t a JOIN metric b USING (k, ts) WHERE k = $k

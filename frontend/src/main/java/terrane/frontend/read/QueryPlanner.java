@@ -25,10 +25,12 @@ import terrane.query.plan.ParsedQuery;
 import terrane.query.plan.PieceRefusal;
 import terrane.query.plan.RowQuery;
 import terrane.query.plan.SelectPlan;
+import terrane.query.plan.TableLookup;
 import terrane.query.sql.AnalyzedSelect;
 import terrane.query.sql.PlanCache;
 import terrane.query.sql.SelectPlanner;
 import terrane.query.sql.cut.relation.ScanAbility;
+import terrane.query.sql.dialect.QuerySyntax;
 import terrane.query.sql.limit.Keyset;
 import terrane.query.sql.limit.TimeLimit;
 import terrane.query.sql.parse.Statement.Select;
@@ -44,6 +46,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /// Decides which part of a SELECT runs where. The first way that is possible is the fastest:
 ///
@@ -212,12 +215,13 @@ public final class QueryPlanner {
             excludeDirectScan(DIRECT_SCAN_OFF, excluded);
             excluded.putIfAbsent(Method.PUSHDOWN, DIRECT_SCAN_OFF);
         }
-        var direct = direct(select, session, excluded);
+        var listing = new Select(QuerySyntax.withLists(select.sql()), select.schema());
+        var direct = direct(listing, session, excluded);
         if (direct.isPresent()) {
             return direct.get();
         }
         excludeDatanodesIfOff(session, excluded);
-        var shared = ofTemplate(select, session, excluded, ability);
+        var shared = ofTemplate(listing, session, excluded, ability);
         if (shared.isPresent()) {
             return shared.get();
         }
@@ -434,13 +438,24 @@ public final class QueryPlanner {
         return planner.plan(analyze(select, session));
     }
 
+    /// @param shown makes the tables for planning of those that the client may read
+    SelectPlan select(Select select, Session session, UnaryOperator<TableLookup> shown)
+            throws InterruptedException {
+        return planner.plan(analyze(select, session, shown));
+    }
+
     private AnalyzedSelect analyze(Select select, Session session) throws InterruptedException {
+        return analyze(select, session, tables -> tables);
+    }
+
+    private AnalyzedSelect analyze(Select select, Session session, UnaryOperator<TableLookup> shown)
+            throws InterruptedException {
         var tables = new TqlTables(ReadableTables.of(cache, session.client()), select.schema());
         return plans.analyze(
                 tables.rewrite(select.sql()),
                 select.schema(),
                 session.timeZone(),
-                tables,
+                shown.apply(tables),
                 session.variables());
     }
 

@@ -33,14 +33,12 @@ import terrane.query.sql.system.InformationSchemaSource;
 import terrane.query.value.SqlValue;
 import terrane.wire.message.RegionRequest;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
 /// Answers the queries of every protocol, statement and job, in SQL and PromQL. A client reads only
 /// the tables that its privileges allow. Thread-safe.
 public final class QueryService {
-    private static final Duration DESCRIBE_TIMEOUT = Duration.ofSeconds(10);
 
     /// What a client does with the series that it may read.
     public interface MetricQuery {
@@ -56,7 +54,7 @@ public final class QueryService {
         void endPart() throws InterruptedException;
     }
 
-    private final DuckDatabase database;
+    private final SelectDescriber describer;
     private final CatalogCache cache;
     private final QueryPlanner planner;
     private final SelectRunner selects;
@@ -76,7 +74,6 @@ public final class QueryService {
             boolean hasDirectScan,
             ProcessManager processes,
             Clock clock) {
-        this.database = database;
         this.cache = cache;
         this.planner =
                 new QueryPlanner(
@@ -84,6 +81,7 @@ public final class QueryService {
                         cache,
                         clock,
                         hasDirectScan);
+        this.describer = new SelectDescriber(database, planner);
         this.selects =
                 new SelectRunner(
                         planner,
@@ -203,7 +201,7 @@ public final class QueryService {
     /// Finds out what a query takes and returns, without running it.
     public SelectDescription describe(Statement.Select select, Session session)
             throws InterruptedException {
-        return SelectDescription.of(database, planner.select(select, session), DESCRIBE_TIMEOUT);
+        return describer.describe(select, session);
     }
 
     /// See [SelectRunner#keys].

@@ -18,6 +18,8 @@ import java.sql.SQLException;
 import java.sql.Timestamp;
 import java.sql.Types;
 import java.util.Arrays;
+import java.util.Map;
+import java.util.StringJoiner;
 import java.util.UUID;
 
 /// PostgreSQL's official JDBC driver writes and reads, and notices no migration.
@@ -92,6 +94,50 @@ class PostgresE2E {
             assertThat(row.getBytes(7)).containsExactly(0, -1);
             assertThat(row.getDouble(8)).isNaN();
             assertThat(row.next()).isFalse();
+        }
+    }
+
+    /// Drivers such as asyncpg ask so before every statement.
+    @Test
+    void queriesAreDescribedBeforeTheirParametersHaveValues(TestCluster cluster) throws Exception {
+        var expected =
+                Map.of(
+                        "max(ts) FROM nanos WHERE ts >= to_timestamp(?) AND k = ? AND v > ?",
+                        "float8 text float8: timestamp",
+                        "count(*) FROM nanos WHERE ts < now() - to_minutes(?)",
+                        "int8: int8",
+                        "percentile_cont(?) WITHIN GROUP (ORDER BY v) FROM nanos WHERE ts > ?",
+                        "float8 timestamp: float8",
+                        "avg(v) OVER (ORDER BY ts RANGE ? PRECEDING) FROM nanos",
+                        "interval: float8",
+                        "avg(v) OVER (ORDER BY v RANGE ? PRECEDING) FROM nanos",
+                        "float8: float8",
+                        "max(v) RANGE ? FROM nanos WHERE v < ? ALIGN ?",
+                        "text float8 text: float8");
+        try (var connection = connect(cluster);
+                var statement = connection.createStatement()) {
+            statement.execute(
+                    "CREATE TABLE nanos (k STRING PRIMARY KEY, ts TIMESTAMP(9) TIME INDEX, v"
+                        + " DOUBLE)");
+            for (var each : expected.entrySet()) {
+                assertThat(types(connection, "SELECT " + each.getKey()))
+                        .as(each.getKey())
+                        .isEqualTo(each.getValue());
+            }
+            assertThatThrownBy(() -> types(connection, "SELECT quantile_cont(nil, ?) FROM nanos"))
+                    .hasMessageContaining("nil");
+        }
+    }
+
+    /// Of the parameters, and of the first column.
+    private static String types(Connection connection, String query) throws SQLException {
+        try (var select = connection.prepareStatement(query)) {
+            var parameters = select.getParameterMetaData();
+            var types = new StringJoiner(" ");
+            for (int i = 1; i <= parameters.getParameterCount(); i++) {
+                types.add(parameters.getParameterTypeName(i));
+            }
+            return types + ": " + select.getMetaData().getColumnTypeName(1);
         }
     }
 

@@ -45,6 +45,13 @@ final class PostgresConstants {
         }
     }
 
+    /// As [#rewrite], only for ANY and ALL.
+    static void rewriteList(TokenText sql, int index) {
+        if (sql.isQuantifier(index)) {
+            quantified(sql, index);
+        }
+    }
+
     private static String list(List<String> elements) {
         return " [" + String.join(", ", elements) + "]";
     }

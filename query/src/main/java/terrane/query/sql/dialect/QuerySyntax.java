@@ -1,5 +1,7 @@
 package terrane.query.sql.dialect;
 
+import terrane.core.TerraneException;
+
 import java.util.List;
 import java.util.function.ObjIntConsumer;
 import java.util.regex.Pattern;
@@ -15,7 +17,21 @@ public final class QuerySyntax {
 
     /// @param hint finds every text that the pass may change, so that others are not even split
     /// @param rule is called for each token
-    private record Pass(Pattern hint, ObjIntConsumer<TokenText> rule) {}
+    private record Pass(Pattern hint, ObjIntConsumer<TokenText> rule) {
+        String apply(String sql) {
+            if (!hint.matcher(sql).find()) {
+                return sql;
+            }
+            var text = new TokenText(sql);
+            for (int i = 0; i < text.size(); i++) {
+                rule.accept(text, i);
+            }
+            return text.edited();
+        }
+    }
+
+    private static final Pass LISTS =
+            new Pass(Pattern.compile("(?i)=\\s*+any\\s*+\\("), PostgresConstants::rewriteList);
 
     /// In their order. [RangeSyntax] is the last, because it hides text from the others.
     private static final List<Pass> PASSES =
@@ -34,14 +50,17 @@ public final class QuerySyntax {
     public static String toDuck(String sql) {
         String current = sql;
         for (var pass : PASSES) {
-            if (pass.hint().matcher(current).find()) {
-                var text = new TokenText(current);
-                for (int i = 0; i < text.size(); i++) {
-                    pass.rule().accept(text, i);
-                }
-                current = text.edited();
-            }
+            current = pass.apply(current);
         }
         return current;
+    }
+
+    /// Only that part of [#toDuck] which writes `IN (…)` for the arrays that drivers send.
+    public static String withLists(String sql) {
+        try {
+            return LISTS.apply(sql);
+        } catch (TerraneException.Rejected e) {
+            return sql; // planning says what is wrong
+        }
     }
 }

@@ -14,7 +14,6 @@ import terrane.query.sql.lex.Cursor;
 import terrane.query.sql.lex.Token;
 import terrane.query.sql.lex.Token.Kind;
 
-import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 
@@ -132,10 +131,7 @@ final class ConditionParser {
 
     private Constant constant(Column column) {
         if (column.equals(time)) {
-            var literal =
-                    cursor.at("NOW")
-                            ? new TimeLiteral.Exact(relative())
-                            : TimeLiteral.parse(cursor, scope.zone());
+            var literal = cursor.at("NOW") ? relative() : TimeLiteral.parse(cursor, scope.zone());
             return Constant.Time.exactly(
                     literal.instant(time.type()).orElseThrow(() -> new OtherQueryException(OTHER)));
         }
@@ -151,14 +147,9 @@ final class ConditionParser {
     }
 
     /// Reads `now() - INTERVAL '1 hour'`.
-    private Instant relative() {
+    private TimeLiteral relative() {
         unless(cursor.accept("NOW") && cursor.acceptSymbol("(") && cursor.acceptSymbol(")"), OTHER);
-        var now = scope.now().truncatedTo(ChronoUnit.MICROS);
-        if (cursor.acceptSymbol("-")) {
-            return IntervalParser.parse(cursor, false).addTo(now, -1, scope.zone());
-        }
-        return cursor.acceptSymbol("+")
-                ? IntervalParser.parse(cursor, false).addTo(now, 1, scope.zone())
-                : now;
+        return TimeLiteral.shifted(
+                scope.now().truncatedTo(ChronoUnit.MICROS), cursor, scope.zone());
     }
 }

@@ -9,55 +9,80 @@ import terrane.query.plan.OtherQueryException;
 import terrane.query.sql.lex.Cursor;
 import terrane.query.sql.lex.Token.Kind;
 
+import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /// An absolute time that a time index is compared with, in the forms that dashboards and drivers
 /// write.
 public sealed interface TimeLiteral {
+    /// Less than ten billion.
+    Pattern SECONDS = Pattern.compile("\\d{1,10}(\\.0)?|\\d\\.\\d{1,9}E\\d");
+
     record Exact(Instant time) implements TimeLiteral {}
 
     /// A time in the unit of the column.
     record Count(long value) implements TimeLiteral {}
 
-    /// Reads an integer, a text that may be cast to a timestamp, or `from_unixtime(…)` as Grafana
-    /// writes it for MySQL.
+    /// Reads an integer, a text that may be cast to a timestamp, or `from_unixtime(…)` and
+    /// `to_timestamp(…)` of seconds. An interval may be added to a timestamp, or subtracted.
     ///
     /// @param zone of texts without an offset
     /// @throws OtherQueryException if something else stands there, of which it may have read a part
     static TimeLiteral parse(Cursor cursor, ZoneId zone) {
-        if (cursor.accept("FROM_UNIXTIME")) {
+        if (cursor.accept("FROM_UNIXTIME") || cursor.accept("TO_TIMESTAMP")) {
             unless(cursor.acceptSymbol("("), ConditionParser.OTHER);
-            long seconds = digits(cursor, 10);
+            long seconds = seconds(cursor);
             unless(cursor.acceptSymbol(")"), ConditionParser.OTHER);
-            return new Exact(Instant.ofEpochSecond(seconds));
+            return shifted(Instant.ofEpochSecond(seconds), cursor, zone);
         }
         if (cursor.token().isSymbol("-") || cursor.token().kind() == Kind.NUMBER) {
-            return new Count((cursor.acceptSymbol("-") ? -1 : 1) * digits(cursor, 19));
+            return new Count((cursor.acceptSymbol("-") ? -1 : 1) * digits(cursor));
         }
         boolean isCast = cursor.accept("CAST");
         boolean hasBracket = cursor.acceptSymbol("(");
-        var _ = acceptType(cursor);
+        boolean hasPrefix = acceptType(cursor);
         unless(cursor.token().kind() == Kind.STRING, ConditionParser.OTHER);
         String text = cursor.advance().text();
         boolean hasType = isCast ? hasBracket && cursor.accept("AS") : cursor.acceptSymbol("::");
         unless(hasType ? acceptType(cursor) : !isCast, ConditionParser.OTHER);
         unless(!hasBracket || cursor.acceptSymbol(")"), ConditionParser.OTHER);
-        return new Exact(
+        var time =
                 IsoTimeParser.parseInstant(text, zone)
-                        .orElseThrow(() -> new OtherQueryException(ConditionParser.OTHER)));
+                        .orElseThrow(() -> new OtherQueryException(ConditionParser.OTHER));
+        // Arithmetic counts in microseconds.
+        return (hasPrefix || hasType) && time.getNano() % 1_000 == 0
+                ? shifted(time, cursor, zone)
+                : new Exact(time);
+    }
+
+    /// Reads `- INTERVAL '1 hour'`, if it stands there.
+    static Exact shifted(Instant time, Cursor cursor, ZoneId zone) {
+        int sign = cursor.acceptSymbol("-") ? -1 : cursor.acceptSymbol("+") ? 1 : 0;
+        return new Exact(
+                sign == 0 ? time : IntervalParser.parse(cursor, false).addTo(time, sign, zone));
     }
 
     private static boolean acceptType(Cursor cursor) {
         return cursor.accept("TIMESTAMP") || cursor.accept("TIMESTAMPTZ");
     }
 
-    private static long digits(Cursor cursor, int lengthMax) {
-        var token = cursor.token();
+    /// Drivers send them as doubles too, such as `1.7E9`.
+    private static long seconds(Cursor cursor) {
+        var token = cursor.advance();
         unless(
-                token.kind() == Kind.NUMBER && token.text().length() <= lengthMax,
+                token.kind() == Kind.NUMBER && SECONDS.matcher(token.text()).matches(),
                 ConditionParser.OTHER);
+        var value = new BigDecimal(token.text());
+        unless(value.stripTrailingZeros().scale() <= 0, ConditionParser.OTHER);
+        return value.longValue();
+    }
+
+    private static long digits(Cursor cursor) {
+        var token = cursor.token();
+        unless(token.kind() == Kind.NUMBER && token.text().length() <= 19, ConditionParser.OTHER);
         long value = IntegerParser.find(cursor.advance().text(), Long.MAX_VALUE).orElse(-1);
         unless(value >= 0, ConditionParser.OTHER);
         return value;

@@ -1,0 +1,171 @@
+package terrane.frontend.read;
+
+import terrane.core.ErrorCode;
+import terrane.core.TerraneException;
+import terrane.core.catalog.CatalogObject;
+import terrane.core.catalog.ObjectKey;
+import terrane.core.table.Column;
+import terrane.core.table.ColumnType;
+import terrane.core.table.Table;
+import terrane.core.table.TableName;
+import terrane.core.table.TableSchema;
+import terrane.duckdb.DuckDatabase;
+import terrane.frontend.session.Session;
+import terrane.query.execute.SelectDescription;
+import terrane.query.plan.TableLookup;
+import terrane.query.plan.TqlRelation;
+import terrane.query.sql.dialect.Dialect;
+import terrane.query.sql.dialect.ParameterSamples;
+import terrane.query.sql.parse.Statement.Select;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+
+/// Finds out what a query takes and returns, without running it.
+final class SelectDescriber {
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    /// In [SelectDescription#parameters].
+    private static final String NO_TYPE = "INVALID";
+
+    private final DuckDatabase database;
+    private final QueryPlanner planner;
+
+    SelectDescriber(DuckDatabase database, QueryPlanner planner) {
+        this.database = database;
+        this.planner = planner;
+    }
+
+    SelectDescription describe(Select select, Session session) throws InterruptedException {
+        try {
+            var found = describe(select.sql(), select, session, tables -> tables);
+            if (found.columns().isEmpty()) {
+                checkNulls(select, session);
+            }
+            return found;
+        } catch (TerraneException.Rejected e) {
+            if (e.code() != ErrorCode.INVALID_QUERY && e.code() != ErrorCode.INVALID_SQL) {
+                throw e;
+            }
+            for (var samples : ParameterSamples.choices(select.sql())) {
+                var found = withSamples(samples, select, session);
+                if (found.isPresent()) {
+                    return found.get();
+                }
+            }
+            throw e;
+        }
+    }
+
+    /// DuckDB stops binding at a parameter without a type, so it has not asked for constants.
+    private void checkNulls(Select select, Session session) throws InterruptedException {
+        var samples = ParameterSamples.choices(select.sql()).stream().findFirst();
+        if (samples.filter(ParameterSamples::hasSamples).isPresent()) {
+            var _ = describe(samples.get().withNulls(), select, session, tables -> tables);
+        }
+    }
+
+    /// For a query that may fail only because its parameters have no values. No rule applies to an
+    /// expression of unknown type, and DuckDB compares no zoned time with nanoseconds. So tables of
+    /// microseconds tell the types of the parameters, and nulls of these tell the columns.
+    ///
+    /// @return empty if it is wrong with them too
+    private Optional<SelectDescription> withSamples(
+            ParameterSamples samples, Select select, Session session) throws InterruptedException {
+        var others =
+                IntStream.range(0, samples.count())
+                        .filter(each -> samples.sample(each).isEmpty())
+                        .boxed()
+                        .toList();
+        try {
+            String renumbered = samples.bind(each -> "$" + (others.indexOf(each) + 1));
+            var found = describe(renumbered, select, session, InMicroseconds::new).parameters();
+            var ofOthers = found.iterator();
+            var types = new ArrayList<String>();
+            for (int i = 0; i < samples.count(); i++) {
+                types.add(
+                        samples.sample(i)
+                                .map(ParameterSamples.Sample::type)
+                                .orElseGet(() -> ofOthers.hasNext() ? ofOthers.next() : NO_TYPE));
+            }
+            String withNulls = samples.bind(each -> nullOf(types.get(each)));
+            var columns = describe(withNulls, select, session, tables -> tables).columns();
+            return Optional.of(new SelectDescription(columns, types));
+        } catch (TerraneException.Rejected e) {
+            return Optional.empty(); // the mistake is reported of the query as it is written
+        }
+    }
+
+    private static String nullOf(String type) {
+        return type.equals(NO_TYPE) ? "NULL" : "CAST(NULL AS %s)".formatted(type);
+    }
+
+    private SelectDescription describe(
+            String sql, Select written, Session session, UnaryOperator<TableLookup> tables)
+            throws InterruptedException {
+        return SelectDescription.of(
+                database,
+                planner.select(new Select(sql, written.schema()), session, tables),
+                TIMEOUT);
+    }
+
+    /// The same tables, with microseconds for nanoseconds.
+    private record InMicroseconds(TableLookup tables) implements TableLookup {
+        @Override
+        public Optional<Table> table(TableName name) {
+            return tables.table(name).map(InMicroseconds::changed);
+        }
+
+        private static Table changed(Table table) {
+            var old = table.schema();
+            var columns = old.columns().stream().map(InMicroseconds::changed).toList();
+            return new Table(
+                    table.id(),
+                    table.name(),
+                    new TableSchema(
+                            old.version(),
+                            columns,
+                            old.mergeMode(),
+                            old.nextColumnId(),
+                            old.options()),
+                    table.partitions(),
+                    table.storage()
+                            .map(own -> new Table.Storage(changed(own.physical()), own.dataId())));
+        }
+
+        private static Column changed(Column column) {
+            return column.type().equals(ColumnType.TIMESTAMP_NANOSECOND)
+                    ? new Column(
+                            column.id(),
+                            column.name(),
+                            ColumnType.TIMESTAMP_MICROSECOND,
+                            column.semantic(),
+                            column.nullable())
+                    : column;
+        }
+
+        @Override
+        public List<Table> all() {
+            return tables.all();
+        }
+
+        @Override
+        public Optional<CatalogObject> object(ObjectKey key) {
+            return tables.object(key);
+        }
+
+        @Override
+        public Optional<TqlRelation> tql(TableName name) {
+            return tables.tql(name);
+        }
+
+        @Override
+        public Dialect dialect() {
+            return tables.dialect();
+        }
+    }
+}
