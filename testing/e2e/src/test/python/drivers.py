@@ -96,6 +96,13 @@ class Asyncpg(unittest.IsolatedAsyncioTestCase):
         self.connection = await asyncpg.connect(URL)
         self.addAsyncCleanup(self.connection.close)
 
+    async def test_the_shortened_lookup_of_types_has_the_same_answer(self):
+        lookup = asyncpg.introspection.INTRO_LOOKUP_TYPES
+        oids = [row["oid"] for row in await self.connection.fetch("SELECT oid FROM pg_type")]
+        found = await self.connection.fetch(lookup, oids)
+        as_written = await self.connection.fetch(lookup.replace("typeinfo_tree", "other_tree"), oids)
+        self.assertCountEqual(map(dict, found), map(dict, as_written))
+
     async def test_pool_resets_a_connection_to_how_it_began(self):
         async with asyncpg.create_pool(URL, min_size=1, max_size=1, server_settings={"zoned_times": "on"}) as pool:
             await pool.execute(f"SET search_path = {OTHER}; SET zoned_times = off; SET statement_timeout = 77000")

@@ -36,6 +36,7 @@ public final class QuerySyntax {
     /// In their order. [RangeSyntax] is the last, because it hides text from the others.
     private static final List<Pass> PASSES =
             List.of(
+                    new Pass(TypeLookup.HINT, TypeLookup::rewrite),
                     new Pass(NamedWindows.HINT, NamedWindows::rewrite),
                     new Pass(NullTreatment.HINT, NullTreatment::rewrite),
                     new Pass(PostgresConstants.HINT, PostgresConstants::rewrite),
