@@ -267,6 +267,16 @@ class FrontendServerTest {
     }
 
     @Test
+    void aUrlMayHaveALongQuery() throws Exception {
+        String request = "GET /v1/sql?sql=SELECT+length('%s') HTTP/1.1\r\nHost: localhost\r\n\r\n";
+
+        assertThat(untilClosed(request.formatted("a".repeat(100_000)))).contains("[[100000]]");
+        assertThat(raw(request.formatted("a".repeat(128 << 10))))
+                .startsWith("HTTP/1.1 414")
+                .contains("longer than 128 KiB; POST");
+    }
+
+    @Test
     void foreignWebPagesChangeNothing() throws Exception {
         write("cpu,host=a usage=1 7");
         var headers =

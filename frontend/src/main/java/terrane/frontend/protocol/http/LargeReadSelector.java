@@ -31,10 +31,17 @@ import java.util.function.Supplier;
 ///
 /// The server must not use NIO sockets (`useNio`), which read no more than 8 KiB.
 final class LargeReadSelector implements ServerConnectionSelector {
+    /// Of the line with the URL. Grafana sends queries there that list thousands of hosts.
+    static final int REQUEST_LINE_BYTES_MAX = 128 << 10;
+
     /// [FrontendHttp] checks the query of a URL instead.
     private final ServerConnectionSelector http =
             Http1ConnectionSelector.builder()
-                    .config(Http1Config.builder().validatePrologue(false).build())
+                    .config(
+                            Http1Config.builder()
+                                    .validatePrologue(false)
+                                    .maxPrologueLength(REQUEST_LINE_BYTES_MAX)
+                                    .build())
                     .build();
 
     private final Clock clock;

@@ -31,6 +31,11 @@ final class MalformedRequestHandler {
         boolean ours = status.code() >= 500;
         var code = ours ? ErrorCode.INTERNAL : ErrorCode.INVALID_ARGUMENT;
         var why = text == null || text.isBlank() ? status.reasonPhrase() : text;
+        if (status.equals(Status.REQUEST_URI_TOO_LONG_414)) {
+            why =
+                    "its URL is longer than %d KiB; POST the parameters as a form"
+                            .formatted(LargeReadSelector.REQUEST_LINE_BYTES_MAX >> 10);
+        }
         var message = "the request was not carried out: %s (%s)".formatted(why, code.text());
         var word = ours ? "internal error" : "invalid";
         var failure =
