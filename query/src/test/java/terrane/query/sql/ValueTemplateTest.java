@@ -78,9 +78,10 @@ class ValueTemplateTest {
                 sum(n + 1) FROM t WHERE k = $k
                 sum(n + 1) FROM t WHERE id = $n AND (note = $k OR NOT n = 5000000000)
                 k, max(v * 2) FROM t WHERE k IN ($k, ('z'), 'y'::text) AND id NOT IN ($n, 3) GROUP BY 1
+                sum(n + 1) FROM t WHERE (k = $k AND id = $n) OR (k = 'z' AND id = 3)
                 sum(n + 1) FROM t WHERE tiny = $n AND big = $n
                 sum(n + 1) FROM t WHERE k = $k AND k = 'other' AND k LIKE 'a%'
-                sum(CASE WHEN note = 'fixed' THEN 1 END) FROM t WHERE k = $k
+                sum(CASE WHEN note = 'a' THEN 1 END), max(n) FILTER (WHERE id = 1) FROM t WHERE k = $k
                 v - lag(v) OVER (ORDER BY ts) FROM t WHERE k = $k AND id = $n
                 ts, v + 1 FROM t WHERE k = $k OR sin(hash(note)) > 0 ORDER BY v LIMIT 3
                 ts, max(v) RANGE '1m' FROM t WHERE k = $k ALIGN '1m' BY (k)
@@ -90,7 +91,7 @@ class ValueTemplateTest {
                 sum(n) FROM t LEFT JOIN d ON t.k = d.k WHERE d.o = $n
                 count(*) FROM t WHERE k = $k AND v > (SELECT avg(v) FROM t WHERE k = $k)
                 sum(n) FROM d LEFT JOIN t ON t.k = d.k AND t.k = $k
-                count(*) FROM t WHERE k IN (SELECT k FROM d WHERE o = $n)
+                count(*) FROM t WHERE k IN (SELECT k FROM d WHERE o = $n ORDER BY 1) AND k = $k
                 sum(n + 1) FROM t WHERE k = $k AND ts > now() - INTERVAL '1h'
                 """;
         for (String shape : shapes.lines().toList()) {
@@ -125,7 +126,7 @@ class ValueTemplateTest {
                 sum(n + 1) FROM t WHERE k = '' OR k = 'O''Brien' OR k = 'a"b' OR k = 'a\\b'
                 sum(n + 1) FROM t WHERE k = $k AND note <> '__terrane_value_000'
                 sum(n + 1) FROM t WHERE id = $n AND n <> 918273000
-                sum(CASE WHEN k = $k THEN 1 END) FROM t WHERE k = $k
+                sum(n + 1) FROM t WHERE k = $k AND CASE WHEN note = $k THEN true END
                 (SELECT max(v) FROM t WHERE k = $k)
                 count(*) FROM (SELECT CASE WHEN v > 1 THEN 'a' END AS k FROM t) WHERE k = $k
                 count(*) FROM (SELECT * REPLACE (lower(k) AS k) FROM t) WHERE k = $k

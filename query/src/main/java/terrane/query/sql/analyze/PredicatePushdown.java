@@ -17,7 +17,9 @@ import tools.jackson.databind.JsonNode;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -83,11 +85,49 @@ public final class PredicatePushdown {
             case "OPERATOR_IS_NULL" -> isNull(condition, false);
             case "OPERATOR_IS_NOT_NULL" -> isNull(condition, true);
             case "FUNCTION" -> terms(List.of(condition));
-            case "CONJUNCTION_OR" -> terms(condition.path("children").valueStream().toList());
+            case "CONJUNCTION_OR" -> {
+                terms(condition.path("children").valueStream().toList());
+                listed(condition).forEach(this::in);
+            }
             case String type ->
                     Optional.ofNullable(TimeBounds.OPERATORS.get(type))
                             .ifPresent(operator -> comparison(condition, operator));
         }
+    }
+
+    /// For some columns, constants of which they equal one where a condition holds.
+    private Map<Place, List<JsonNode>> listed(JsonNode condition) {
+        var children = condition.path("children").valueStream().toList();
+        return switch (condition.path("type").asString("")) {
+            case "COMPARE_IN" -> listed(children.getFirst(), children.subList(1, children.size()));
+            case "COMPARE_EQUAL" ->
+                    listed(condition.path("left"), List.of(condition.path("right")));
+            case "CONJUNCTION_AND" -> {
+                var all = new LinkedHashMap<Place, List<JsonNode>>();
+                children.forEach(child -> listed(child).forEach(all::putIfAbsent));
+                yield all;
+            }
+            case "CONJUNCTION_OR" -> common(children.stream().map(this::listed).toList());
+            default -> Map.of();
+        };
+    }
+
+    private Map<Place, List<JsonNode>> listed(JsonNode value, List<JsonNode> constants) {
+        return place(value)
+                .filter(place -> !place.timeIndex())
+                .map(place -> Map.of(place, constants))
+                .orElse(Map.of());
+    }
+
+    private static Map<Place, List<JsonNode>> common(List<Map<Place, List<JsonNode>>> choices) {
+        var common = new LinkedHashMap<Place, List<JsonNode>>();
+        for (var place : choices.getFirst().keySet()) {
+            var lists = choices.stream().map(each -> each.getOrDefault(place, List.of())).toList();
+            if (lists.stream().noneMatch(List::isEmpty)) {
+                common.put(place, lists.stream().flatMap(List::stream).toList());
+            }
+        }
+        return common;
     }
 
     /// Pushes alternatives down that all look for a term in one column.
@@ -196,7 +236,7 @@ public final class PredicatePushdown {
             return;
         }
         var conditions = new ScanConditions();
-        conditions.in(place.column(), constants);
+        conditions.in(place.column(), constants.stream().distinct().toList());
         add(place, conditions);
     }
 

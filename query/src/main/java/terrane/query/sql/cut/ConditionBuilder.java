@@ -171,6 +171,10 @@ final class ConditionBuilder {
     }
 
     private Optional<Text> storedText(Expr operand) {
+        var bare = operand.withoutCastToText();
+        if (!bare.isAt(operand)) {
+            return storedText(bare).filter(_ -> values.sqlType(bare).equals(SqlType.TEXT));
+        }
         var label = LabelReads.label(operand, relation, scope);
         return label.isPresent()
                 ? Optional.of((to, others) -> new RowExpr.LabelTest(label.get(), to, others))
@@ -198,7 +202,22 @@ final class ConditionBuilder {
         return Operation.IF.of(equal(left, right), new RowExpr.WholeValue(1), areNull);
     }
 
+    /// The literal in `x = coalesce('a', x)`, by which programs make a parameter optional.
+    private static Optional<Expr> given(Expr value, Expr other) {
+        return Optional.of(other)
+                .filter(each -> each.isForm("OPERATOR_COALESCE"))
+                .map(Expr::operands)
+                .filter(choices -> choices.size() == 2 && choices.getLast().equals(value))
+                .map(List::getFirst)
+                .filter(first ->
+                        first.withoutCastToText().text().isPresent() || first.digits().isPresent());
+    }
+
     RowExpr equal(Expr left, Expr right) {
+        var given = given(left, right);
+        if (given.isPresent()) {
+            return in(left, List.of(given.get()));
+        }
         // Only regions that compute windows can compare two columns of texts.
         var texts =
                 Stream.of(left, right)

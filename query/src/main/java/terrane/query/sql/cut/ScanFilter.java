@@ -7,8 +7,6 @@ import terrane.core.scan.ScanRequest;
 import terrane.core.scan.TimeRange;
 import terrane.core.scan.Windows;
 import terrane.core.table.Column;
-import terrane.core.table.ColumnType;
-import terrane.core.table.Literal;
 import terrane.query.plan.CutSelect.Meaning;
 import terrane.query.plan.OtherQueryException;
 import terrane.query.sql.cut.relation.CutScope;
@@ -17,6 +15,7 @@ import terrane.query.sql.cut.relation.LabelReads;
 import terrane.query.sql.cut.relation.Trees;
 import terrane.query.sql.cut.relation.WindowedScan;
 import terrane.query.sql.cut.sample.RandomRows;
+import terrane.query.sql.cut.tag.ImpliedValues;
 import terrane.query.sql.cut.tag.TagCondition;
 import terrane.query.sql.cut.tag.TagInSubquery;
 import terrane.query.sql.cut.time.CellCondition;
@@ -94,7 +93,9 @@ final class ScanFilter {
                             reason -> others.add(new Other(condition, reason)))
                     .ifPresent(filter -> {
                         take(condition, filter);
-                        listed(filter).filter(this::keepsPartitions).ifPresent(forIndex::add);
+                        listed(filter).stream()
+                                .filter(this::keepsPartitions)
+                                .forEach(forIndex::add);
                         if (isOfSeries(resolved)) {
                             ofSeries.add(resolved);
                         }
@@ -139,7 +140,7 @@ final class ScanFilter {
                             .orElseThrow(() ->
                                     new OtherQueryException(
                                             "DuckDB tests a condition below a window")));
-            listed(first.getLast()).ifPresent(forIndex::add);
+            forIndex.addAll(listed(first.getLast()));
             LabelReads.listed(condition, relation).ifPresent(forIndex::add);
         }
         cells(scan.conditions(), bounds).ifPresent(first::add);
@@ -150,18 +151,8 @@ final class ScanFilter {
         return windows.isEmpty() || windows.get().keepsPartitions(condition);
     }
 
-    /// The predicate of a filter that lists the values of a tag.
-    private Optional<Predicate> listed(RowExpr filter) {
-        if (!(filter instanceof RowExpr.TextTest(int id, var test, var texts))
-                || test != RowExpr.TextRelation.EQUAL) {
-            return Optional.empty();
-        }
-        var column = relation.scan().table().schema().column(id).orElseThrow();
-        var literals = texts.stream().<Literal>map(Literal.Text::new).toList();
-        return Optional.<Predicate>of(new Predicate.In(id, literals))
-                .filter(_ ->
-                        column.semantic() == Column.Semantic.TAG
-                                && column.type() == ColumnType.STRING);
+    private List<Predicate> listed(RowExpr filter) {
+        return ImpliedValues.of(filter, relation.scan().table().schema());
     }
 
     private boolean isOfSeries(Expr resolved) {

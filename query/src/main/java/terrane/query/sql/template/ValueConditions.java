@@ -105,7 +105,10 @@ public final class ValueConditions {
                 && operands.getFirst().is(Expr.Kind.COLUMN_REF)) {
             var path = operands.getFirst().path();
             var choices = operands.subList(1, operands.size());
-            note(choices, ValueConditions::text, origin(from, path, ColumnType.STRING::equals));
+            note(
+                    choices,
+                    each -> each.withoutCastToText().text(),
+                    origin(from, path, ColumnType.STRING::equals));
             note(choices, Expr::digits, origin(from, path, ColumnType::isInteger));
         }
     }
@@ -116,14 +119,6 @@ public final class ValueConditions {
         if (column == Origin.STORED && values.size() == choices.size()) {
             values.forEach(each -> compared.merge(each, 1, Integer::sum));
         }
-    }
-
-    private static Optional<String> text(Expr choice) {
-        boolean isCast =
-                choice.is(Expr.Kind.CAST)
-                        && choice.typeName().matches("(?i)text|varchar")
-                        && !choice.node().path("type_expr").has("children");
-        return (isCast ? choice.child() : choice).text();
     }
 
     private Origin origin(RelationNode from, List<String> path, Predicate<ColumnType> isOfKind) {

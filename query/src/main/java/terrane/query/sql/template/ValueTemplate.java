@@ -4,16 +4,18 @@ import terrane.core.TerraneException;
 import terrane.query.sql.lex.Cursor;
 import terrane.query.sql.lex.Token;
 
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
-/// A statement with *markers* in the places of the texts and integers behind `name =` and in `name
-/// IN (…)`. A marker has the type of its value. Tokens cannot show what such a name is;
-/// [ValueConditions] finds that in the tree.
+/// A statement with *markers* in the places of the texts and integers that its conditions have
+/// behind `name =` and in `name IN (…)`. A marker has the type of its value. Tokens cannot show
+/// what such a name is; [ValueConditions] finds that in the tree.
 ///
 /// @param values by their markers. Equal ones share a marker
 public record ValueTemplate(String sql, Map<String, Value> values) {
@@ -36,7 +38,9 @@ public record ValueTemplate(String sql, Map<String, Value> values) {
     /// Such a text is written alike in SQL and in the JSON of labels.
     private static final Pattern PLAIN_TEXT = Pattern.compile("[^'\"\\\\\\p{Cntrl}]++");
 
-    private static final List<String> TEXT_TYPES = List.of("TEXT", "VARCHAR");
+    /// They end a condition.
+    private static final Set<String> CLAUSES =
+            Set.of("SELECT", "GROUP", "HAVING", "QUALIFY", "ORDER");
 
     /// @param text without quotes
     /// @param count how often the statement has its marker
@@ -72,6 +76,14 @@ public record ValueTemplate(String sql, Map<String, Value> values) {
         return value == null ? number : Long.parseLong(value.text());
     }
 
+    /// What the tokens within a pair of brackets belong to.
+    private enum Place {
+        CONDITION,
+        /// Those of `IN`, or one that a driver has put into brackets.
+        VALUES,
+        OTHER
+    }
+
     private static final class Builder {
         private final Cursor cursor;
         private final Predicate<String> isUsed;
@@ -80,6 +92,11 @@ public record ValueTemplate(String sql, Map<String, Value> values) {
 
         /// By the values as they are written.
         private final Map<String, String> markers = new HashMap<>();
+
+        /// Of the open brackets.
+        private final Deque<Place> outerPlaces = new ArrayDeque<>();
+
+        private Place place = Place.OTHER;
 
         /// Up to here the statement is in the text.
         private int copied;
@@ -91,43 +108,41 @@ public record ValueTemplate(String sql, Map<String, Value> values) {
 
         /// @return empty if it has too many values, or reads the catalog, whose plans are not kept
         Optional<ValueTemplate> build() {
-            while (cursor.token().kind() != Token.Kind.END && markers.size() <= VALUES_MAX) {
-                if (cursor.at("pg_catalog") || cursor.at("information_schema")) {
+            boolean followsName = false;
+            while (cursor.token().kind() != Token.Kind.END) {
+                var before = cursor.advance();
+                boolean compares = before.is("IN") || (followsName && before.isSymbol("="));
+                boolean lists = before.isSymbol("(") || before.isSymbol(",");
+                read(before, place == Place.VALUES ? lists : place == Place.CONDITION && compares);
+                followsName =
+                        before.kind() == Token.Kind.WORD || before.kind() == Token.Kind.QUOTED;
+                if (markers.size() > VALUES_MAX
+                        || before.is("pg_catalog")
+                        || before.is("information_schema")) {
                     return Optional.empty();
-                }
-                var kind = cursor.advance().kind();
-                if (kind == Token.Kind.WORD || kind == Token.Kind.QUOTED) {
-                    readComparison();
                 }
             }
             text.append(cursor.sql(), copied, cursor.sql().length());
-            return Optional.of(new ValueTemplate(text.toString(), Map.copyOf(values)))
-                    .filter(_ -> markers.size() <= VALUES_MAX);
+            return Optional.of(new ValueTemplate(text.toString(), Map.copyOf(values)));
         }
 
-        private void readComparison() {
-            if (cursor.acceptSymbol("=")) {
-                readValue();
-            } else if (cursor.accept("IN") && cursor.acceptSymbol("(")) {
-                do {
-                    readValue();
-                } while (markers.size() <= VALUES_MAX && cursor.acceptSymbol(","));
-            }
-        }
-
-        /// Drivers put a value into brackets, or cast it.
-        private void readValue() {
-            boolean hasBracket = cursor.acceptSymbol("(");
+        /// Looks at the token of the cursor.
+        private void read(Token before, boolean mayBeValue) {
             var token = cursor.token();
-            var prefix = prefix(token);
-            if (prefix.isEmpty()) {
-                return;
+            if (token.isSymbol("(")) {
+                outerPlaces.push(place);
+                place = mayBeValue ? Place.VALUES : place == Place.VALUES ? Place.OTHER : place;
+            } else if (token.isSymbol(")")) {
+                place = outerPlaces.isEmpty() ? Place.OTHER : outerPlaces.pop();
+            } else if (token.is("WHERE") || token.is("ON")) {
+                // Unlike `FILTER (WHERE` and `DISTINCT ON`.
+                boolean isClause = !before.isSymbol("(") && !before.is("DISTINCT");
+                place = isClause ? Place.CONDITION : Place.OTHER;
+            } else if (token.kind() == Token.Kind.WORD && CLAUSES.contains(token.upper())) {
+                place = Place.OTHER;
+            } else if (mayBeValue) {
+                prefix(token).ifPresent(prefix -> mark(token, prefix));
             }
-            mark(cursor.advance(), prefix.get());
-            if (cursor.acceptSymbol("::")) {
-                var _ = TEXT_TYPES.stream().anyMatch(cursor::accept);
-            }
-            var _ = hasBracket && cursor.acceptSymbol(")");
         }
 
         /// @return empty if no marker can stand for the token

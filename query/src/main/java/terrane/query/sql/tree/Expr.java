@@ -363,6 +363,15 @@ public record Expr(ObjectNode node) {
         return node.path("type_expr").path("type_name").asString("");
     }
 
+    /// What it converts if it is a cast to a text of any length; otherwise itself.
+    public Expr withoutCastToText() {
+        boolean isCast =
+                is(Kind.CAST)
+                        && typeName().matches("(?i)text|varchar|string")
+                        && !node.path("type_expr").has("children");
+        return isCast ? child() : this;
+    }
+
     public boolean isTryCast() {
         return node.path("try_cast").asBoolean(false);
     }
