@@ -120,6 +120,7 @@ class ImpliedValuesPropertyTest {
             }
         }
         assertThat(regions("SET direct_scan = false; ", "t", "k = 'a' OR k = 'b'")).isOne();
+        assertThat(regions("", "t", "k IN ('a', NULL)")).isOne();
         assertThat(regions("", "t", "k = 'a' OR id = 1")).isEqualTo(2);
     }
 

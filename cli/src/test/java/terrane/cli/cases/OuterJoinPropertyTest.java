@@ -170,6 +170,48 @@ class OuterJoinPropertyTest {
         }
     }
 
+    /// Each device has 200 readings, and `d` has 13 rows.
+    @Test
+    void conditionsOnAViewOfAJoinNarrowBothTables() throws Exception {
+        for (String join : List.of("LEFT JOIN d USING (dev)", "JOIN d ON a.dev = d.dev")) {
+            for (String table : List.of("t", "metric")) {
+                String query =
+                        "SELECT v, owner FROM (SELECT a.*, owner, k FROM %s a %s) WHERE "
+                                .formatted(table, join);
+                assertThat(session.rowsSent(query + "dev = 'd2' AND v > 99")).as(query).isZero();
+                assertThat(session.rowsSent(query + "dev = 'd2'")).as(query).isBetween(1L, 202L);
+                assertThat(session.rowsSent(query + "k = 3 AND dev <> 'd3'"))
+                        .as(query)
+                        .isBetween(1L, 206L);
+            }
+        }
+    }
+
+    @Test
+    void randomConditionsOnAViewOfAJoinAreDuckDbs() throws Exception {
+        for (int round = 0; round < Dice.rounds(30); round++) {
+            String view =
+                    dice.pick(
+                            "SELECT a.part, a.n, a.v, s.owner, s.k FROM %s",
+                            "SELECT a.part, a.n, max(a.v) AS v, s.owner, s.k FROM %s GROUP BY ALL",
+                            "SELECT a.part, coalesce(a.n, 1) AS n, a.v, s.owner, s.k FROM %s");
+            String condition =
+                    dice.pick(
+                            "owner = 'o1'",
+                            "part = 1",
+                            "n = 1",
+                            "n IS NULL",
+                            "owner IS NULL",
+                            "k = 1 AND part IN (1, 2)",
+                            "k = 1 OR n = 2",
+                            "v > 20 AND k > 1");
+            check(
+                    "SELECT owner, count(*), sum(v) FROM (%s) WHERE %%s GROUP BY 1"
+                            .formatted(view.formatted(from())),
+                    condition);
+        }
+    }
+
     private String from() {
         String table = dice.pick("t a", "t a", "named a");
         String partner = dice.pick("d s", "moves s");

@@ -118,7 +118,7 @@ class PostgresE2E {
                 var statement = connection.createStatement()) {
             statement.execute(
                     "CREATE TABLE nanos (k STRING PRIMARY KEY, ts TIMESTAMP(9) TIME INDEX, v"
-                        + " DOUBLE)");
+                            + " DOUBLE)");
             for (var each : expected.entrySet()) {
                 assertThat(types(connection, "SELECT " + each.getKey()))
                         .as(each.getKey())

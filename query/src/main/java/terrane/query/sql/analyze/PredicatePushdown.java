@@ -8,6 +8,7 @@ import terrane.query.plan.ScanConditions;
 import terrane.query.plan.ScanConditions.Constant;
 import terrane.query.sql.narrow.ConstantEvaluator;
 import terrane.query.sql.narrow.TimeBounds;
+import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.FromClause;
 import terrane.query.sql.tree.SelectNames;
 import terrane.query.sql.tree.SqlNodes;
@@ -226,7 +227,9 @@ public final class PredicatePushdown {
                 .ifPresent(place -> in(place, children.subList(1, children.size())));
     }
 
-    private void in(Place place, List<JsonNode> nodes) {
+    /// No row equals a null among the choices.
+    private void in(Place place, List<JsonNode> choices) {
+        var nodes = choices.stream().filter(each -> !Expr.of(each).isNull()).toList();
         var constants =
                 nodes.stream()
                         .flatMap(node ->

@@ -6,6 +6,8 @@ import terrane.query.sql.tree.RelationNode;
 import terrane.query.sql.tree.RelationNode.Kind;
 
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -39,6 +41,24 @@ public final class OuterJoins {
         var joins = new OuterJoins(from, columns);
         joins.simplify(from, conditions);
         return joins.isChanged;
+    }
+
+    /// The same later, when a rewrite has brought conditions and joins together.
+    ///
+    /// @param names gives the columns of a relation, if they are known
+    public static void simplify(
+            QueryNode select, Function<RelationNode, Optional<List<String>>> names) {
+        if (joins(select.from()).noneMatch(join -> join.joinType().matches("LEFT|RIGHT|FULL"))) {
+            return;
+        }
+        var all = visible(select.from()).map(names).toList();
+        if (all.stream().allMatch(Optional::isPresent)) {
+            var _ = simplify(select, all.stream().map(each -> test(each.orElseThrow())).toList());
+        }
+    }
+
+    private static Predicate<String> test(List<String> columns) {
+        return name -> columns.stream().anyMatch(name::equalsIgnoreCase);
     }
 
     private static Stream<RelationNode> joins(RelationNode from) {

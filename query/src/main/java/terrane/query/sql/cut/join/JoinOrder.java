@@ -6,6 +6,7 @@ import terrane.query.sql.cut.relation.FlatRelation;
 import terrane.query.sql.cut.relation.JoinTree;
 import terrane.query.sql.cut.relation.SizeGuess;
 import terrane.query.sql.cut.relation.Trees;
+import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.FunctionKinds;
 import terrane.query.sql.tree.QueryNode;
 import terrane.query.sql.tree.RelationNode;
@@ -24,6 +25,15 @@ record JoinOrder(QueryNode select, List<JoinLeaf> leaves, FunctionKinds function
         OTHER_QUERY,
         GROUPS,
         TABLE
+    }
+
+    /// What the conditions on a table choose, from the narrowest.
+    private enum Choice {
+        /// Values of what it is joined by.
+        KEYS,
+        /// By tags, or by any column of a table that describes the series of another.
+        SERIES,
+        NOTHING
     }
 
     /// A relation narrows those behind it. Queries tend to name their large table first.
@@ -61,13 +71,33 @@ record JoinOrder(QueryNode select, List<JoinLeaf> leaves, FunctionKinds function
     }
 
     private int compare(JoinLeaf one, JoinLeaf other) {
-        Comparator<JoinLeaf> bySize =
-                Comparator.comparing(
-                        leaf -> leaf.table().orElseThrow(), SizeGuess.smallFirst(select));
+        var bySize =
+                Comparator.comparing(this::choice)
+                        .thenComparingLong(leaf -> SizeGuess.tagCount(leaf.table().orElseThrow()))
+                        .thenComparing(
+                                leaf -> leaf.table().orElseThrow(), SizeGuess.smallFirst(select));
         var byRank = Comparator.comparing(this::rank);
         return (rank(one) == Rank.TABLE ? byRank.thenComparing(bySize) : byRank)
                 .thenComparing(leaf -> !JoinTree.isKept(leaf.node(), select.from()))
                 .compare(one, other);
+    }
+
+    private Choice choice(JoinLeaf leaf) {
+        var table = leaf.table().orElseThrow();
+        var listed =
+                leaf.isFlat() && JoinTree.isKept(leaf.node(), select.from())
+                        ? SizeGuess.listed(table, select)
+                        : List.<Expr>of();
+        if (SizeGuess.keys(table, select).stream().anyMatch(listed::contains)) {
+            return Choice.KEYS;
+        }
+        boolean describes =
+                leaves.stream()
+                        .flatMap(each -> each.table().stream())
+                        .anyMatch(each -> SizeGuess.tagCount(each) > SizeGuess.tagCount(table));
+        return SizeGuess.choosesSeries(table) || (describes && !listed.isEmpty())
+                ? Choice.SERIES
+                : Choice.NOTHING;
     }
 
     /// Groups of measurements count as their table beside a table that describes their series.

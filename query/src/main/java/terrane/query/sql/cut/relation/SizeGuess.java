@@ -1,9 +1,13 @@
 package terrane.query.sql.cut.relation;
 
 import terrane.core.table.Column;
+import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.QueryNode;
+import terrane.query.sql.tree.RelationNode;
 
 import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
 
 /// Guesses which of the tables of a join has fewer rows that count. Only speed depends on it.
 public final class SizeGuess {
@@ -25,6 +29,59 @@ public final class SizeGuess {
                         .filter(SizeGuess::isTag)
                         .count();
         return count > (table.isPhysical() ? 1 : 0);
+    }
+
+    /// The columns and labels whose values a SELECT lists, also through a view or as keys of USING.
+    /// They are resolved.
+    public static List<Expr> listed(FlatRelation flat, QueryNode select) {
+        var resolved =
+                Stream.concat(
+                        flat.conditions().stream().map(FlatRelation.Condition::resolved),
+                        resolve(Trees.conjuncts(select).stream(), flat));
+        return compared(resolved.filter(each -> !flat.hasForeignName(each)), flat);
+    }
+
+    /// The same for those by which it is joined.
+    public static List<Expr> keys(FlatRelation flat, QueryNode select) {
+        var joins =
+                select.from()
+                        .withParts()
+                        .filter(each -> each.kind() == RelationNode.Kind.JOIN)
+                        .toList();
+        var conditions =
+                Stream.concat(
+                        Trees.conjuncts(select).stream(),
+                        joins.stream()
+                                .flatMap(join -> join.conditions().stream())
+                                .flatMap(Trees::conjuncts));
+        var using =
+                joins.stream()
+                        .flatMap(join -> join.usingColumns().stream())
+                        .map(name -> Expr.column(List.of(name)));
+        return Stream.concat(
+                        compared(resolve(conditions, flat).filter(flat::hasForeignName), flat)
+                                .stream(),
+                        resolve(using, flat).map(SizeGuess::bare))
+                .toList();
+    }
+
+    private static Stream<Expr> resolve(Stream<Expr> written, FlatRelation flat) {
+        return written.flatMap(each -> flat.resolveColumns(each).stream());
+    }
+
+    private static List<Expr> compared(Stream<Expr> conditions, FlatRelation flat) {
+        return conditions
+                .flatMap(Trees::parts)
+                .filter(part -> part.isForm("COMPARE_EQUAL") || part.isForm("COMPARE_IN"))
+                .flatMap(part -> part.operands().stream())
+                .filter(each ->
+                        flat.stored(each).isPresent() || LabelReads.name(each, flat).isPresent())
+                .map(SizeGuess::bare)
+                .toList();
+    }
+
+    private static Expr bare(Expr value) {
+        return Expr.of(value.unnamed());
     }
 
     /// One tag of a physical table holds all labels.
