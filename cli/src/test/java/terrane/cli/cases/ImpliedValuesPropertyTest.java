@@ -125,8 +125,8 @@ class ImpliedValuesPropertyTest {
     }
 
     private static long regions(String before, String table, String condition) throws Exception {
-        String sql = "%sEXPLAIN SELECT max(v + 1) FROM %s WHERE %s";
-        return session.runOnce(sql.formatted(before, table, condition)).rows().stream()
+        String sql = "EXPLAIN SELECT max(v + 1) FROM %s WHERE %s".formatted(table, condition);
+        return session.runOnce(before + sql).rows().stream()
                 .filter(row -> row.matches("\\W*region\\b.*"))
                 .count();
     }

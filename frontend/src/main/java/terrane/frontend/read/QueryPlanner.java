@@ -434,10 +434,7 @@ public final class QueryPlanner {
     }
 
     /// Plans a statement for DuckDB, wherever that runs.
-    public SelectPlan select(Select select, Session session) throws InterruptedException {
-        return planner.plan(analyze(select, session));
-    }
-
+    ///
     /// @param shown makes the tables for planning of those that the client may read
     SelectPlan select(Select select, Session session, UnaryOperator<TableLookup> shown)
             throws InterruptedException {

@@ -121,7 +121,8 @@ final class ConditionBuilder {
         return storedText(operand)
                 .filter(_ ->
                         scope.ability().has(ScanAbility.TEXTS)
-                                && relation.stored(operand).stream().allMatch(this::canLower))
+                                && relation.stored(operand.withoutCastToText()).stream()
+                                        .allMatch(this::canLower))
                 .map(text -> (to, others) -> testLowered(text, to, others));
     }
 
@@ -173,7 +174,8 @@ final class ConditionBuilder {
     private Optional<Text> storedText(Expr operand) {
         var bare = operand.withoutCastToText();
         if (!bare.isAt(operand)) {
-            return storedText(bare).filter(_ -> values.sqlType(bare).equals(SqlType.TEXT));
+            return storedText(bare)
+                    .filter(_ -> !bare.is(Kind.CAST) && values.sqlType(bare).equals(SqlType.TEXT));
         }
         var label = LabelReads.label(operand, relation, scope);
         return label.isPresent()

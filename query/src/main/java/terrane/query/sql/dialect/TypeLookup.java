@@ -28,7 +28,7 @@ final class TypeLookup {
     private static final String SHORT =
             """
             WITH types AS (
-              SELECT oid, typname, typtype, typelem, typdelim, oid = ANY%s AS is_asked
+              SELECT oid, typname, typtype, typelem, typdelim, oid = ANY$oids AS is_asked
               FROM pg_catalog.pg_type
             ), found AS (
               SELECT *, 0 AS depth FROM types WHERE is_asked
@@ -62,7 +62,8 @@ final class TypeLookup {
                     .boxed()
                     .findFirst()
                     .map(any -> sql.text(any + 1, sql.end(any + 1)))
-                    .ifPresent(oids -> sql.replace(0, all.size() - 1, SHORT.formatted(oids)));
+                    .ifPresent(
+                            oids -> sql.replace(0, all.size() - 1, SHORT.replace("$oids", oids)));
         }
     }
 

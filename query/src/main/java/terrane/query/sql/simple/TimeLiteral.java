@@ -12,6 +12,7 @@ import terrane.query.sql.lex.Token.Kind;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -53,7 +54,7 @@ public sealed interface TimeLiteral {
                 IsoTimeParser.parseInstant(text, zone)
                         .orElseThrow(() -> new OtherQueryException(ConditionParser.OTHER));
         // Arithmetic counts in microseconds.
-        return (hasPrefix || hasType) && time.getNano() % 1_000 == 0
+        return (hasPrefix || hasType) && time.truncatedTo(ChronoUnit.MICROS).equals(time)
                 ? shifted(time, cursor, zone)
                 : new Exact(time);
     }
