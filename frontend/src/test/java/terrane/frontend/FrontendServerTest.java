@@ -268,7 +268,8 @@ class FrontendServerTest {
 
     @Test
     void aUrlMayHaveALongQuery() throws Exception {
-        String request = "GET /v1/sql?sql=SELECT+length('%s') HTTP/1.1\r\nHost: localhost\r\n\r\n";
+        String request =
+                "GET /v1/sql?sql=SELECT+length('%s')+n HTTP/1.1\r\nHost: localhost\r\n\r\n";
 
         assertThat(untilClosed(request.formatted("a".repeat(100_000)))).contains("[[100000]]");
         assertThat(raw(request.formatted("a".repeat(128 << 10))))

@@ -12,6 +12,7 @@ import terrane.duckdb.DuckDatabase;
 import terrane.frontend.catalog.CatalogCache;
 import terrane.frontend.catalog.ClusterLevel;
 import terrane.frontend.catalog.RpcClient;
+import terrane.frontend.read.describe.SelectDescriber;
 import terrane.frontend.read.follower.FollowerRouter;
 import terrane.frontend.session.ClientTask;
 import terrane.frontend.session.ProcessManager;
@@ -54,7 +55,7 @@ public final class QueryService {
         void endPart() throws InterruptedException;
     }
 
-    private final SelectDescriber describer;
+    private final DuckDatabase database;
     private final CatalogCache cache;
     private final QueryPlanner planner;
     private final SelectRunner selects;
@@ -75,13 +76,13 @@ public final class QueryService {
             ProcessManager processes,
             Clock clock) {
         this.cache = cache;
+        this.database = database;
         this.planner =
                 new QueryPlanner(
                         new SelectPlanner(database, cache.level()::isKnownToHave),
                         cache,
                         clock,
                         hasDirectScan);
-        this.describer = new SelectDescriber(database, planner);
         this.selects =
                 new SelectRunner(
                         planner,
@@ -201,7 +202,10 @@ public final class QueryService {
     /// Finds out what a query takes and returns, without running it.
     public SelectDescription describe(Statement.Select select, Session session)
             throws InterruptedException {
-        return describer.describe(select, session);
+        SelectDescriber.Planner ofClient =
+                (sql, tables) ->
+                        planner.select(new Statement.Select(sql, select.schema()), session, tables);
+        return new SelectDescriber(database, ofClient).describe(select.sql());
     }
 
     /// See [SelectRunner#keys].

@@ -188,7 +188,7 @@ class PlanCacheTest {
                         "SELECT sum(n) FROM t WHERE ts@ OR n = 1",
                         "SELECT sum(n) FROM t WHERE ts@ AND n = (SELECT max(n) FROM t)",
                         "SELECT (SELECT max(n) FROM t WHERE ts@)",
-                        "SELECT sum(n) FROM t WHERE ts@ + INTERVAL 1 MONTH",
+                        "SELECT sum(n) FROM t WHERE ts@ + INTERVAL 1 DAY * 2",
                         "SELECT sum(n) FROM t WHERE ts@ AND n > 20000000000",
                         "SELECT 1 FROM t a JOIN t b USING (k) WHERE ts@",
                         "SELECT 1 FROM t a JOIN t b USING (k) WHERE a.ts@",

@@ -77,11 +77,11 @@ class ValueTemplateTest {
                 """
                 sum(n + 1) FROM t WHERE k = $k
                 sum(n + 1) FROM t WHERE id = $n AND (note = $k OR NOT n = 5000000000)
-                k, max(v * 2) FROM t WHERE k IN ($k, ('z'), 'y'::text) AND id NOT IN ($n, 3) GROUP BY 1
+                max(v * 2) FROM t WHERE k IN ($k, ('z'), 'y'::text) AND id NOT IN ($n, 3)
                 sum(n + 1) FROM t WHERE (k = $k AND id = $n) OR (k = 'z' AND id = 3)
                 sum(n + 1) FROM t WHERE tiny = $n AND big = $n
                 sum(n + 1) FROM t WHERE k = $k AND k = 'other' AND k LIKE 'a%'
-                sum(CASE WHEN note = 'a' THEN 1 END), max(n) FILTER (WHERE id = 1) FROM t WHERE k = $k
+                sum(CASE WHEN k = 'a' THEN 1 END) FILTER (WHERE id = 1) FROM t WHERE k = $k
                 v - lag(v) OVER (ORDER BY ts) FROM t WHERE k = $k AND id = $n
                 ts, v + 1 FROM t WHERE k = $k OR sin(hash(note)) > 0 ORDER BY v LIMIT 3
                 ts, max(v) RANGE '1m' FROM t WHERE k = $k ALIGN '1m' BY (k)

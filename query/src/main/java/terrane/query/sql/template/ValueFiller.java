@@ -107,7 +107,7 @@ public final class ValueFiller {
             return switch (literal) {
                 case Literal.Text(String text) -> new Literal.Text(values.fill(text));
                 case Literal.Whole(long number) -> new Literal.Whole(values.fill(number));
-                default -> literal;
+                case Literal.Real _ -> literal;
             };
         }
 
@@ -134,7 +134,22 @@ public final class ValueFiller {
                         operation.of(column, new RowExpr.WholeValue(values.fill(number)));
                 case RowExpr.Call(var operation, var operands) ->
                         new RowExpr.Call(operation, filters(operands));
-                default -> filter;
+                case RowExpr.TextTest _,
+                        RowExpr.LabelTest _,
+                        RowExpr.WholeValue _,
+                        RowExpr.NullValue _,
+                        RowExpr.MathCall _,
+                        RowExpr.Draw _,
+                        RowExpr.Lookup _,
+                        RowExpr.Period _,
+                        RowExpr.Calendar _,
+                        RowExpr.Narrowed _,
+                        RowExpr.TextLength _,
+                        RowExpr.Stored _,
+                        RowExpr.Label _,
+                        RowExpr.Given _,
+                        RowExpr.RealValue _ ->
+                        filter;
             };
         }
     }

@@ -61,7 +61,18 @@ public record ImpliedValues(boolean isPossible, Map<RowExpr, List<Literal>> list
             case RowExpr.LabelTest(var label, var relation, var texts) ->
                     texts(label, relation, texts, result);
             case RowExpr.Call call -> when(call, result);
-            default -> ANY;
+            case RowExpr.MathCall _,
+                    RowExpr.Draw _,
+                    RowExpr.Lookup _,
+                    RowExpr.Period _,
+                    RowExpr.Calendar _,
+                    RowExpr.Narrowed _,
+                    RowExpr.TextLength _,
+                    RowExpr.Stored _,
+                    RowExpr.Label _,
+                    RowExpr.Given _,
+                    RowExpr.RealValue _ ->
+                    ANY;
         };
     }
 

@@ -1,4 +1,4 @@
-package terrane.frontend.read;
+package terrane.frontend.read.describe;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
@@ -10,13 +10,12 @@ import terrane.core.table.Table;
 import terrane.core.table.TableName;
 import terrane.core.table.TableSchema;
 import terrane.duckdb.DuckDatabase;
-import terrane.frontend.session.Session;
 import terrane.query.execute.SelectDescription;
+import terrane.query.plan.SelectPlan;
 import terrane.query.plan.TableLookup;
 import terrane.query.plan.TqlRelation;
 import terrane.query.sql.dialect.Dialect;
 import terrane.query.sql.dialect.ParameterSamples;
-import terrane.query.sql.parse.Statement.Select;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,33 +25,39 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /// Finds out what a query takes and returns, without running it.
-final class SelectDescriber {
+public final class SelectDescriber {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     /// In [SelectDescription#parameters].
     private static final String NO_TYPE = "INVALID";
 
     private final DuckDatabase database;
-    private final QueryPlanner planner;
+    private final Planner planner;
 
-    SelectDescriber(DuckDatabase database, QueryPlanner planner) {
+    /// Plans for one client.
+    public interface Planner {
+        /// @param tables makes the tables for planning of those that the client may read
+        SelectPlan plan(String sql, UnaryOperator<TableLookup> tables) throws InterruptedException;
+    }
+
+    public SelectDescriber(DuckDatabase database, Planner planner) {
         this.database = database;
         this.planner = planner;
     }
 
-    SelectDescription describe(Select select, Session session) throws InterruptedException {
+    public SelectDescription describe(String sql) throws InterruptedException {
         try {
-            var found = describe(select.sql(), select, session, tables -> tables);
+            var found = describe(sql, tables -> tables);
             if (found.columns().isEmpty()) {
-                checkNulls(select, session);
+                checkNulls(sql);
             }
             return found;
         } catch (TerraneException.Rejected e) {
             if (e.code() != ErrorCode.INVALID_QUERY && e.code() != ErrorCode.INVALID_SQL) {
                 throw e;
             }
-            for (var samples : ParameterSamples.choices(select.sql())) {
-                var found = withSamples(samples, select, session);
+            for (var samples : ParameterSamples.choices(sql)) {
+                var found = withSamples(samples);
                 if (found.isPresent()) {
                     return found.get();
                 }
@@ -62,10 +67,10 @@ final class SelectDescriber {
     }
 
     /// DuckDB stops binding at a parameter without a type, so it has not asked for constants.
-    private void checkNulls(Select select, Session session) throws InterruptedException {
-        var samples = ParameterSamples.choices(select.sql()).stream().findFirst();
+    private void checkNulls(String sql) throws InterruptedException {
+        var samples = ParameterSamples.choices(sql).stream().findFirst();
         if (samples.filter(ParameterSamples::hasSamples).isPresent()) {
-            var _ = describe(samples.get().withNulls(), select, session, tables -> tables);
+            var _ = describe(samples.get().withNulls(), tables -> tables);
         }
     }
 
@@ -74,8 +79,8 @@ final class SelectDescriber {
     /// microseconds tell the types of the parameters, and nulls of these tell the columns.
     ///
     /// @return empty if it is wrong with them too
-    private Optional<SelectDescription> withSamples(
-            ParameterSamples samples, Select select, Session session) throws InterruptedException {
+    private Optional<SelectDescription> withSamples(ParameterSamples samples)
+            throws InterruptedException {
         var others =
                 IntStream.range(0, samples.count())
                         .filter(each -> samples.sample(each).isEmpty())
@@ -83,7 +88,7 @@ final class SelectDescriber {
                         .toList();
         try {
             String renumbered = samples.bind(each -> "$" + (others.indexOf(each) + 1));
-            var found = describe(renumbered, select, session, InMicroseconds::new).parameters();
+            var found = describe(renumbered, InMicroseconds::new).parameters();
             var ofOthers = found.iterator();
             var types = new ArrayList<String>();
             for (int i = 0; i < samples.count(); i++) {
@@ -93,7 +98,7 @@ final class SelectDescriber {
                                 .orElseGet(() -> ofOthers.hasNext() ? ofOthers.next() : NO_TYPE));
             }
             String withNulls = samples.bind(each -> nullOf(types.get(each)));
-            var columns = describe(withNulls, select, session, tables -> tables).columns();
+            var columns = describe(withNulls, tables -> tables).columns();
             return Optional.of(new SelectDescription(columns, types));
         } catch (TerraneException.Rejected e) {
             return Optional.empty(); // the mistake is reported of the query as it is written
@@ -104,13 +109,9 @@ final class SelectDescriber {
         return type.equals(NO_TYPE) ? "NULL" : "CAST(NULL AS %s)".formatted(type);
     }
 
-    private SelectDescription describe(
-            String sql, Select written, Session session, UnaryOperator<TableLookup> tables)
+    private SelectDescription describe(String sql, UnaryOperator<TableLookup> tables)
             throws InterruptedException {
-        return SelectDescription.of(
-                database,
-                planner.select(new Select(sql, written.schema()), session, tables),
-                TIMEOUT);
+        return SelectDescription.of(database, planner.plan(sql, tables), TIMEOUT);
     }
 
     /// The same tables, with microseconds for nanoseconds.
