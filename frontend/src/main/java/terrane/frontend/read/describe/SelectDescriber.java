@@ -46,32 +46,42 @@ public final class SelectDescriber {
     }
 
     public SelectDescription describe(String sql) throws InterruptedException {
+        SelectDescription found;
         try {
-            var found = describe(sql, tables -> tables);
-            if (found.columns().isEmpty()) {
-                checkNulls(sql);
-            }
-            return found;
+            found = describe(sql, tables -> tables);
         } catch (TerraneException.Rejected e) {
             if (e.code() != ErrorCode.INVALID_QUERY && e.code() != ErrorCode.INVALID_SQL) {
                 throw e;
             }
-            for (var samples : ParameterSamples.choices(sql)) {
-                var found = withSamples(samples);
-                if (found.isPresent()) {
-                    return found.get();
-                }
-            }
-            throw e;
+            return withSamples(sql).orElseThrow(() -> e);
         }
+        return found.columns().isEmpty() && needsSamples(sql)
+                ? withSamples(sql).orElse(found)
+                : found;
     }
 
     /// DuckDB stops binding at a parameter without a type, so it has not asked for constants.
-    private void checkNulls(String sql) throws InterruptedException {
+    private boolean needsSamples(String sql) throws InterruptedException {
         var samples = ParameterSamples.choices(sql).stream().findFirst();
-        if (samples.filter(ParameterSamples::hasSamples).isPresent()) {
-            var _ = describe(samples.get().withNulls(), tables -> tables);
+        if (samples.filter(ParameterSamples::hasSamples).isEmpty()) {
+            return false;
         }
+        try {
+            var _ = describe(samples.get().withNulls(), tables -> tables);
+            return false;
+        } catch (TerraneException.Rejected e) {
+            return true;
+        }
+    }
+
+    private Optional<SelectDescription> withSamples(String sql) throws InterruptedException {
+        for (var samples : ParameterSamples.choices(sql)) {
+            var found = withSamples(samples);
+            if (found.isPresent()) {
+                return found;
+            }
+        }
+        return Optional.empty();
     }
 
     /// For a query that may fail only because its parameters have no values. No rule applies to an
