@@ -11,7 +11,7 @@ public final class DuckParser {
                     + " skip_default := true) AS tree";
 
     /// DuckDB plans a statement with a parameter twice, but copies a constant several times.
-    private static final int CONSTANT_CHARS_MAX = 1 << 13;
+    static final int CONSTANT_CHARS_MAX = 1 << 13;
 
     /// DuckDB reports this as it does a mistake in the text.
     private static final String NO_MEMORY = "{\"error\":true,\"error_type\":\"out of memory\"";

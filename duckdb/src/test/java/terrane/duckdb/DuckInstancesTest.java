@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 
 class DuckInstancesTest {
@@ -43,8 +44,19 @@ class DuckInstancesTest {
 
     @Test
     void lackOfMemoryIsNoMistakeInAStatement() throws SQLException {
-        String sql = "SELECT " + "coalesce(a, b), ".repeat(20) + "c FROM t";
-        int refused = 0;
+        String constant = "SELECT " + "coalesce(a, b), ".repeat(20) + "c FROM t";
+        String parameter = constant + " ".repeat(DuckParser.CONSTANT_CHARS_MAX);
+
+        assertThat(refusals(constant)).isNotEmpty().allMatch(DuckErrors::isOutOfMemory);
+        assertThat(refusals(parameter))
+                .allMatch(DuckErrors::isOutOfMemory)
+                .as("refusals by the parser itself")
+                .anyMatch(e -> String.valueOf(e.getMessage()).contains("error_type"));
+    }
+
+    /// Parses with less and less memory. What is not refused must be the right tree.
+    private List<SQLException> refusals(String sql) throws SQLException {
+        var refusals = new ArrayList<SQLException>();
         try (var connection =
                 DriverManager.getConnection("jdbc:duckdb:", DuckInstances.properties(limits()))) {
             String tree = DuckParser.parse(connection, sql);
@@ -53,12 +65,11 @@ class DuckInstancesTest {
                     statement.execute("SET memory_limit = '%dKB'".formatted(kilobytes));
                     assertThat(DuckParser.parse(connection, sql)).isEqualTo(tree);
                 } catch (SQLException e) {
-                    assertThat(DuckErrors.isOutOfMemory(e)).as(e.getMessage()).isTrue();
-                    refused += String.valueOf(e.getMessage()).contains("error_type") ? 1 : 0;
+                    refusals.add(e);
                 }
             }
         }
-        assertThat(refused).as("times that the parser itself had no memory").isPositive();
+        return refusals;
     }
 
     private DuckDatabase.Limits limits() {
