@@ -1,10 +1,10 @@
 package terrane.core.scan;
 
-import java.util.ArrayList;
+import terrane.core.tags.TextRanges;
+
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /// What a [SampleSink] says beforehand of the series that it wants, so that an index can leave the
 /// others out. A scan may still offer it more.
@@ -27,8 +27,8 @@ public record SeriesChoice(List<Condition> conditions, Optional<String> distinct
         this(conditions, distinct, NO_LIMIT);
     }
 
-    /// A label, or a tag of an ordinary table, has one of some values. None of them is empty, so a
-    /// series without the label meets the condition only if that is negated.
+    /// A label, or a tag of an ordinary table, has one of some values. A series without the label
+    /// meets the condition only if that is negated.
     public record Condition(String label, Values values, boolean isNegated) {}
 
     /// Some texts.
@@ -36,18 +36,7 @@ public record SeriesChoice(List<Condition> conditions, Optional<String> distinct
 
     public record Listed(List<String> texts) implements Values {}
 
-    /// @param prefixes each of the texts begins with one of them, and none of them with another
+    /// @param ranges they have all the texts, and may have others
     /// @param test for many threads
-    public record Tested(List<String> prefixes, Predicate<String> test) implements Values {
-        /// Sorts some prefixes, and leaves out those that begin with another.
-        public static List<String> shortest(Stream<String> prefixes) {
-            var kept = new ArrayList<String>();
-            for (var text : prefixes.sorted().toList()) {
-                if (kept.isEmpty() || !text.startsWith(kept.getLast())) {
-                    kept.add(text);
-                }
-            }
-            return kept;
-        }
-    }
+    public record Tested(TextRanges ranges, Predicate<String> test) implements Values {}
 }

@@ -45,7 +45,7 @@ final class RowForecast {
     private final RemoteFile remote;
     private final SeriesSelector selector;
     private final FlatChoice choice;
-    private final boolean hasPrefixes;
+    private final boolean hasRanges;
 
     /// @param areSeries whether each stretch is one series, so that its times ascend
     record Chosen(List<RowStretch> rows, boolean areSeries) {}
@@ -71,16 +71,16 @@ final class RowForecast {
                         List.of(),
                         false);
         this.choice = new FlatChoice(request, slice, fetcher.learned());
-        var prefixes =
+        var ranges =
                 wanted.filters().isEmpty()
                         ? SeriesChoice.ALL
-                        : fetcher.compute(false, () -> choice.selectivePrefixes(wanted.filters()));
-        this.hasPrefixes = !prefixes.conditions().isEmpty();
+                        : fetcher.compute(false, () -> choice.selectiveRanges(wanted.filters()));
+        this.hasRanges = !ranges.conditions().isEmpty();
         this.selector =
                 new SeriesSelector(
                         request.schema(),
                         request.tagConditions(),
-                        hasPrefixes ? prefixes : wanted.choice(),
+                        hasRanges ? ranges : wanted.choice(),
                         fetcher.learned());
     }
 
@@ -94,7 +94,7 @@ final class RowForecast {
 
     /// Whether the scan would read this file flat, if it were the only one.
     boolean isFlat() throws IOException, InterruptedException {
-        return !hasPrefixes && choice.hasShortSeries() && fetcher.compute(false, choice::isFaster);
+        return !hasRanges && choice.hasShortSeries() && fetcher.compute(false, choice::isFaster);
     }
 
     /// The blocks from which the scan will load all series.

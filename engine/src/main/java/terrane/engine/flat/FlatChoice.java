@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 import terrane.core.HeapLimit;
 import terrane.core.scan.RowExpr;
 import terrane.core.scan.SeriesChoice;
-import terrane.engine.filter.TagPrefixes;
+import terrane.engine.filter.TagRanges;
 import terrane.engine.index.FileIndex;
 import terrane.engine.index.FileIndexWriter;
 import terrane.engine.index.SeriesFilter;
@@ -130,19 +130,19 @@ public final class FlatChoice {
         return rowCount < seriesCount * FOUND_ROWS && !isSelective(filter);
     }
 
-    /// Those [TagPrefixes] of some filters by which the largest file's index finds few series. If
+    /// Those [TagRanges] of some filters by which the largest file's index finds few series. If
     /// there are any, a scan of these series is the fastest.
-    public SeriesChoice selectivePrefixes(List<RowExpr> filters) throws IOException {
+    public SeriesChoice selectiveRanges(List<RowExpr> filters) throws IOException {
         var file = largestFile;
         if (file == null) {
             return SeriesChoice.ALL;
         }
-        var prefixes = TagPrefixes.of(filters, request.schema());
-        if (prefixes.isEmpty() || listsFewSeries()) {
+        var ranges = TagRanges.of(filters, request.tagConditions(), request.schema());
+        if (ranges.isEmpty() || listsFewSeries()) {
             return SeriesChoice.ALL;
         }
         var selective = new ArrayList<SeriesChoice.Condition>();
-        for (var condition : prefixes) {
+        for (var condition : ranges) {
             var alone = new SeriesChoice(List.of(condition), Optional.empty());
             if (new SeriesSelector(request.schema(), List.of(), alone, files)
                     .findsFew(file.file().name(), file.path())) {
@@ -152,7 +152,7 @@ public final class FlatChoice {
         return new SeriesChoice(selective, Optional.empty());
     }
 
-    /// A memtable looks listed values up, but tests all its values for a prefix.
+    /// A memtable looks listed values up, but tests all its values for a range.
     private boolean listsFewSeries() throws IOException {
         var filter = new SeriesFilter(request.schema(), request.tagConditions(), SeriesChoice.ALL);
         return !filter.isEmpty() && isSelective(filter);

@@ -18,7 +18,7 @@ public final class FileIndex {
     /// How many series a page has. It is decoded in about three microseconds.
     static final int PAGE_SERIES = 1 << 10;
 
-    /// See [#hasNarrowPrefixes]. Each file is searched by itself, so its part must be small.
+    /// See [#hasNarrowRanges]. Each file is searched by itself, so its part must be small.
     private static final int NARROW_SHARE = 128;
 
     /// The root alone tells what a search costs.
@@ -143,11 +143,11 @@ public final class FileIndex {
         return tag < 0 ? 0 : onTag.condition().cost(values[tag].open(UNREAD));
     }
 
-    /// Whether a condition has prefixes that leave very few of its tag's values. Values in memory
+    /// Whether a condition has ranges that leave very few of its tag's values. Values in memory
     /// have no order, and would all be tested.
-    public boolean hasNarrowPrefixes(SeriesFilter filter) {
+    public boolean hasNarrowRanges(SeriesFilter filter) {
         return filter.tags().stream()
-                .filter(each -> each.condition().needsPrefix() && place(each.columnId()) >= 0)
+                .filter(each -> each.condition().needsRanges() && place(each.columnId()) >= 0)
                 .anyMatch(each ->
                         searchCost(each) * NARROW_SHARE
                                 < values[place(each.columnId())].keyCount());

@@ -1,6 +1,7 @@
 package terrane.engine.index;
 
 import terrane.core.rows.Dictionary;
+import terrane.core.tags.TextRanges;
 import terrane.core.tags.ValueList;
 
 import java.util.Arrays;
@@ -32,22 +33,27 @@ final class GrowingLabels extends GrowingTerms {
         return textCount;
     }
 
-    private int name(byte[] prefix) {
-        return names.find(Arrays.copyOf(prefix, LabelText.prefixLength(prefix)));
+    /// @return -1 if no text has the label of the ranges
+    private int name(TextRanges ranges) {
+        if (ranges.count() == 0) {
+            return -1;
+        }
+        byte[] least = ranges.from(0);
+        return names.find(Arrays.copyOf(least, LabelText.prefixLength(least)));
     }
 
     @Override
-    IntStream candidates(byte[] prefix) {
-        if (prefix.length == 0) {
-            return super.candidates(prefix);
+    IntStream candidates(TextRanges ranges) {
+        if (ranges.isAll()) {
+            return super.candidates(ranges);
         }
-        int name = name(prefix);
+        int name = name(ranges);
         return name < 0 ? IntStream.empty() : Arrays.stream(keysByName.toArray(name));
     }
 
     @Override
-    public int scanCost(byte[] prefix) {
-        int name = name(prefix);
+    public long scanCost(TextRanges ranges) {
+        int name = name(ranges);
         return name < 0 ? 0 : keysByName.count(name);
     }
 }

@@ -1,5 +1,6 @@
 package terrane.engine.index;
 
+import terrane.core.tags.TextRanges;
 import terrane.core.tags.ValueList;
 
 import java.util.Arrays;
@@ -69,41 +70,25 @@ class GrowingTerms implements Terms, Terms.Term {
         }
     }
 
-    /// The codes of all keys that may begin with some bytes.
-    IntStream candidates(byte[] prefix) {
+    /// The codes of all keys that may lie in some ranges.
+    IntStream candidates(TextRanges ranges) {
         return IntStream.range(0, keyCount);
-    }
-
-    @Override
-    public void scan(byte[] prefix, Consumer<Term> visitor) {
-        scan(new byte[][] {prefix}, visitor);
     }
 
     /// The keys have no order, so it passes over them only once.
     @Override
-    public void scan(byte[][] prefixes, Consumer<Term> visitor) {
-        candidates(prefixes[0])
+    public void scan(TextRanges ranges, Consumer<Term> visitor) {
+        candidates(ranges)
                 .forEach(each -> {
-                    if (beginsWithAny(keys.get(each), prefixes)) {
+                    if (ranges.contains(keys.get(each))) {
                         code = each;
                         visitor.accept(this);
                     }
                 });
     }
 
-    private static boolean beginsWithAny(byte[] key, byte[][] prefixes) {
-        int found = Arrays.binarySearch(prefixes, key, Arrays::compareUnsigned);
-        return found >= 0
-                || (found < -1 && KeyCondition.startsWith(key, key.length, prefixes[-found - 2]));
-    }
-
     @Override
-    public long scanCost(byte[][] prefixes) {
-        return scanCost(prefixes[0]);
-    }
-
-    @Override
-    public int scanCost(byte[] prefix) {
+    public long scanCost(TextRanges ranges) {
         return keyCount;
     }
 

@@ -3,6 +3,7 @@ package terrane.engine.index;
 import org.jspecify.annotations.Nullable;
 
 import terrane.core.scan.SeriesChoice;
+import terrane.core.tags.TextRanges;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -18,28 +19,28 @@ final class KeyCondition {
     /// What stands before the value in each key.
     private final byte[] name;
 
-    /// Sorted; null if each key that begins with one of `prefixes` must be tested.
+    /// Sorted; null if each key in the `ranges` must be tested.
     private final byte @Nullable [][] keys;
 
-    private final byte[][] prefixes;
+    private final TextRanges ranges;
     private final Predicate<String> test;
     private final boolean isNegated;
 
     private KeyCondition(
             byte[] name,
             byte @Nullable [][] keys,
-            byte[][] prefixes,
+            TextRanges ranges,
             Predicate<String> test,
             boolean isNegated) {
         this.name = name;
         this.keys = keys;
-        this.prefixes = prefixes;
+        this.ranges = ranges;
         this.test = test;
         this.isNegated = isNegated;
     }
 
     static KeyCondition ofTag(Collection<byte[]> values) {
-        return new KeyCondition(new byte[0], sorted(values), new byte[0][], _ -> false, false);
+        return new KeyCondition(new byte[0], sorted(values), TextRanges.NONE, _ -> false, false);
     }
 
     static KeyCondition ofTag(SeriesChoice.Condition condition) {
@@ -56,11 +57,11 @@ final class KeyCondition {
                     new KeyCondition(
                             name,
                             keys(name, texts),
-                            new byte[0][],
+                            TextRanges.NONE,
                             _ -> false,
                             condition.isNegated());
-            case SeriesChoice.Tested(var prefixes, var test) ->
-                    new KeyCondition(name, null, keys(name, prefixes), test, condition.isNegated());
+            case SeriesChoice.Tested(var ranges, var test) ->
+                    new KeyCondition(name, null, ranges.behind(name), test, condition.isNegated());
         };
     }
 
@@ -81,11 +82,6 @@ final class KeyCondition {
         return distinct.toArray(byte[][]::new);
     }
 
-    static boolean startsWith(byte[] key, int length, byte[] prefix) {
-        return length >= prefix.length
-                && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
-    }
-
     byte[] name() {
         return name;
     }
@@ -99,14 +95,14 @@ final class KeyCondition {
         return keys != null;
     }
 
-    /// Whether it holds only for keys with one of its prefixes.
-    boolean needsPrefix() {
+    /// Whether it holds only for keys in its ranges.
+    boolean needsRanges() {
         return keys == null && !isNegated;
     }
 
     /// About how many keys [#visit] looks at.
     long cost(Terms terms) {
-        return keys != null ? keys.length : terms.scanCost(prefixes);
+        return keys != null ? keys.length : terms.scanCost(ranges);
     }
 
     /// Visits the keys that the condition names, also if it is negated.
@@ -116,7 +112,7 @@ final class KeyCondition {
             return;
         }
         terms.scan(
-                prefixes,
+                ranges,
                 term -> {
                     if (passes(term.key())) {
                         visitor.accept(term);
@@ -137,7 +133,7 @@ final class KeyCondition {
         boolean isNamed =
                 keys != null
                         ? Arrays.binarySearch(keys, key, Arrays::compareUnsigned) >= 0
-                        : passes(key);
+                        : ranges.contains(key) && passes(key);
         return isNamed != isNegated;
     }
 }

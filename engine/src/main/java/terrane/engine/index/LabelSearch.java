@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import terrane.core.rows.Dictionary;
 import terrane.core.scan.SeriesChoice;
+import terrane.core.tags.TextRanges;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -178,7 +179,7 @@ final class LabelSearch {
         examples.set(seen.nextSetBit(0)); // a series without labels has the name of its metric
         var names = new Dictionary();
         terms.scan(
-                new byte[0],
+                TextRanges.ALL,
                 term -> {
                     byte[] key = term.key();
                     byte[] name = Arrays.copyOf(key, LabelText.prefixLength(key));

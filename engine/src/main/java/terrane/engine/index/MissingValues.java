@@ -2,6 +2,8 @@ package terrane.engine.index;
 
 import org.jspecify.annotations.Nullable;
 
+import terrane.core.tags.TextRanges;
+
 import java.util.BitSet;
 
 /// The values of one label in a source for which a listing has not found a series yet.
@@ -16,7 +18,9 @@ final class MissingValues {
     MissingValues(Terms terms, String label, int textCount, @Nullable BitSet wanted) {
         this.valueOfText = new int[textCount];
         if (wanted == null || !wanted.isEmpty()) {
-            terms.scan(LabelText.prefix(label), term -> add(term.postings(), wanted));
+            terms.scan(
+                    TextRanges.beginningWith(LabelText.prefix(label)),
+                    term -> add(term.postings(), wanted));
         }
     }
 

@@ -153,9 +153,9 @@ public final class SeriesFilter {
                 && examples.isEmpty();
     }
 
-    public boolean hasPrefixes() {
+    public boolean hasRanges() {
         for (var each : tags) {
-            if (each.condition().needsPrefix()) {
+            if (each.condition().needsRanges()) {
                 return true;
             }
         }

@@ -1,7 +1,10 @@
 package terrane.engine.index;
 
+import org.jspecify.annotations.Nullable;
+
 import terrane.core.bytes.ByteReader;
 import terrane.core.bytes.ByteWriter;
+import terrane.core.tags.TextRanges;
 import terrane.core.tags.ValueList;
 
 import java.util.Arrays;
@@ -240,19 +243,17 @@ final class TermPages {
             return key();
         }
 
-        private void prefetch(boolean arePrefixes, byte[]... keys) {
-            if (blocks.isRemote() && firstKeys.length > 0) {
-                var pages = new BitSet();
-                for (byte[] each : keys) {
-                    pages.set(pageOf(each), (arePrefixes ? lastPage(each) : pageOf(each)) + 1);
-                }
-                blocks.prefetch(IndexBlocks.places(positions, pages.stream()).toArray());
+        private void prefetch(IntStream pages) {
+            if (firstKeys.length > 0) {
+                blocks.prefetch(IndexBlocks.places(positions, pages.distinct()).toArray());
             }
         }
 
         @Override
         public void find(byte[][] keys, Consumer<Term> visitor) {
-            prefetch(false, keys);
+            if (blocks.isRemote()) {
+                prefetch(Arrays.stream(keys).mapToInt(TermPages.this::pageOf));
+            }
             for (int i = 0; i < keys.length && firstKeys.length > 0; i++) {
                 // A key that the search before has passed is not there.
                 if (i == 0 || compareTo(keys[i]) < 0) {
@@ -265,25 +266,29 @@ final class TermPages {
         }
 
         @Override
-        public void scan(byte[][] prefixes, Consumer<Term> visitor) {
-            prefetch(true, prefixes);
-            Terms.super.scan(prefixes, visitor);
+        public void scan(TextRanges ranges, Consumer<Term> visitor) {
+            if (blocks.isRemote()) {
+                prefetch(IntStream.range(0, ranges.count()).flatMap(each -> pagesOf(ranges, each)));
+            }
+            for (int range = 0; range < ranges.count() && firstKeys.length > 0; range++) {
+                scan(ranges.from(range), ranges.end(range), visitor);
+            }
         }
 
-        @Override
-        public void scan(byte[] prefix, Consumer<Term> visitor) {
-            if (firstKeys.length == 0) {
-                return;
-            }
-            prefetch(true, prefix);
-            seek(prefix);
-            int lastPage = lastPage(prefix);
-            while (true) {
-                if (KeyCondition.startsWith(key, keyLength, prefix)) {
+        private IntStream pagesOf(TextRanges ranges, int range) {
+            return IntStream.rangeClosed(pageOf(ranges.from(range)), lastPage(ranges.end(range)));
+        }
+
+        private void scan(byte[] from, byte @Nullable [] end, Consumer<Term> visitor) {
+            seek(from);
+            int lastPage = lastPage(end);
+            // Only the last key of a page can be less than the one that was sought.
+            boolean isWithin = compareTo(from) >= 0;
+            while (end == null || compareTo(end) < 0) {
+                if (isWithin) {
                     visitor.accept(this);
-                } else if (compareTo(prefix) > 0) {
-                    return;
                 }
+                isWithin = true;
                 if (!isLastOfPage()) {
                     step();
                 } else if (page < lastPage) {
@@ -294,21 +299,24 @@ final class TermPages {
             }
         }
 
-        private int lastPage(byte[] prefix) {
-            int last = pageOf(prefix);
-            while (last + 1 < firstKeys.length
-                    && KeyCondition.startsWith(
-                            firstKeys[last + 1], firstKeys[last + 1].length, prefix)) {
-                last++;
+        /// The last page with a key that is less than `end`, or else the first.
+        private int lastPage(byte @Nullable [] end) {
+            if (end == null) {
+                return firstKeys.length - 1;
             }
-            return last;
+            int found = Arrays.binarySearch(firstKeys, end, Arrays::compareUnsigned);
+            return Math.max(0, found >= 0 ? found - 1 : -found - 2);
         }
 
         @Override
-        public int scanCost(byte[] prefix) {
-            return firstKeys.length == 0
-                    ? 0
-                    : firstCodes[lastPage(prefix) + 1] - firstCodes[pageOf(prefix)];
+        public long scanCost(TextRanges ranges) {
+            long cost = 0;
+            for (int range = 0; range < ranges.count() && firstKeys.length > 0; range++) {
+                cost +=
+                        firstCodes[lastPage(ranges.end(range)) + 1]
+                                - firstCodes[pageOf(ranges.from(range))];
+            }
+            return cost;
         }
 
         @Override

@@ -1,6 +1,7 @@
 package terrane.engine.index;
 
-import java.util.Arrays;
+import terrane.core.tags.TextRanges;
+
 import java.util.BitSet;
 import java.util.function.Consumer;
 
@@ -11,24 +12,13 @@ interface Terms {
     /// @param keys sorted and distinct
     void find(byte[][] keys, Consumer<Term> visitor);
 
-    /// Visits the keys that begin with some bytes, in any order.
-    void scan(byte[] prefix, Consumer<Term> visitor);
-
-    /// Visits the keys that begin with one of some prefixes, in any order.
+    /// Visits the keys in some ranges, in any order.
     ///
-    /// @param prefixes sorted, of one tag or label; none begins with another
-    default void scan(byte[][] prefixes, Consumer<Term> visitor) {
-        for (byte[] prefix : prefixes) {
-            scan(prefix, visitor);
-        }
-    }
-
-    default long scanCost(byte[][] prefixes) {
-        return Arrays.stream(prefixes).mapToLong(this::scanCost).sum();
-    }
+    /// @param ranges all keys, or some of one tag or label
+    void scan(TextRanges ranges, Consumer<Term> visitor);
 
     /// About how many keys [#scan] looks at.
-    int scanCost(byte[] prefix);
+    long scanCost(TextRanges ranges);
 
     /// Valid while it is visited.
     interface Term {

@@ -63,9 +63,9 @@ final class LastRowQuery {
     }
 
     /// Then an ordinary scan looks its series up, and a table would need to test them all.
-    boolean hasSelectivePrefixes(List<RowExpr> filters) throws IOException {
+    boolean hasSelectiveRanges(List<RowExpr> filters) throws IOException {
         return !new FlatChoice(request, slice, files)
-                .selectivePrefixes(filters)
+                .selectiveRanges(filters)
                 .conditions()
                 .isEmpty();
     }

@@ -131,7 +131,7 @@ public final class LastRowSearch {
         var choice = query.choice();
         boolean isGeneral = key.number() == PRESENT && query.wantsAllSeries();
         return (isGeneral || comesAgain(Objects.hash(choice, key.number() == PAST ? to : 0)))
-                && !query.hasSelectivePrefixes(request.filters())
+                && !query.hasSelectiveRanges(request.filters())
                 && query.hasSeries(SERIES_MIN);
     }
 

@@ -238,7 +238,7 @@ final class PieceScan {
                 addRangeTasks(ranges);
             } else if (request.windows().isPresent()) {
                 addWindowTasks();
-            } else if (!choosesByPrefixes() && flatChoice().isFaster()) {
+            } else if (!choosesByTagRanges() && flatChoice().isFaster()) {
                 addFlatTasks();
             } else if (!addShareTasks()) {
                 addTasks();
@@ -350,12 +350,12 @@ final class PieceScan {
         return FlatPlanner.choice(request.columns(), region, files);
     }
 
-    private boolean choosesByPrefixes() throws IOException {
-        var prefixes = flatChoice().selectivePrefixes(request.firstFilters());
-        if (prefixes.conditions().isEmpty()) {
+    private boolean choosesByTagRanges() throws IOException {
+        var chosen = flatChoice().selectiveRanges(request.firstFilters());
+        if (chosen.conditions().isEmpty()) {
             return false;
         }
-        choose(prefixes);
+        choose(chosen);
         return true;
     }
 
@@ -399,7 +399,7 @@ final class PieceScan {
             throw TerraneException.rejected(
                     ErrorCode.UNSUPPORTED, "a region must search its series for their last rows");
         }
-        if (!isRest && !choosesByPrefixes() && flatChoice().isFaster()) {
+        if (!isRest && !choosesByTagRanges() && flatChoice().isFaster()) {
             throw FlatPlanner.refusal();
         }
         var shares =

@@ -30,7 +30,8 @@ final class UnorderedScan implements Closeable {
     private final FlatPlanner planner;
     private final Deque<SeriesSlice> slices;
     private final Deque<FlatPart> parts = new ArrayDeque<>();
-    private final SeriesScan bySeries;
+    private SeriesScan bySeries;
+    private boolean hasRanges;
     private @Nullable FlatCursor cursor;
 
     /// @param slices whose times do not overlap
@@ -80,8 +81,14 @@ final class UnorderedScan implements Closeable {
         if (slice == null) {
             return false;
         }
-        if (!new FlatChoice(request.stored(), slice, files).isFasterToCopy()
-                || !planner.canRead(slice)) {
+        var choice = new FlatChoice(request.stored(), slice, files);
+        var ranges = choice.selectiveRanges(List.of());
+        boolean findsFew = !ranges.conditions().isEmpty();
+        if (findsFew && !hasRanges) {
+            bySeries = new SeriesScan(request.stored(), ranges, files);
+            hasRanges = true;
+        }
+        if (findsFew || !choice.isFasterToCopy() || !planner.canRead(slice)) {
             bySeries.append(slice);
             return true;
         }
@@ -98,7 +105,7 @@ final class UnorderedScan implements Closeable {
     @Override
     public void close() throws IOException {
         try (var _ = cursor;
-                bySeries) {
+                var _ = bySeries) {
             cursor = null;
         }
     }

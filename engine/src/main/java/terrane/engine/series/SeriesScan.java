@@ -2,6 +2,8 @@ package terrane.engine.series;
 
 import org.jspecify.annotations.Nullable;
 
+import terrane.core.scan.SeriesChoice;
+
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -22,6 +24,19 @@ public final class SeriesScan implements Closeable {
     /// @param slices whose times do not overlap
     public SeriesScan(SeriesRequest request, List<SeriesSlice> slices, FileCaches files) {
         this(request, slices, files, false);
+    }
+
+    /// Begins without slices.
+    ///
+    /// @param choice what the conditions on tags imply
+    public SeriesScan(SeriesRequest request, SeriesChoice choice, FileCaches files) {
+        this.request = request;
+        this.wanted =
+                new WantedSeries(
+                        new SeriesSelector(
+                                request.schema(), request.tagConditions(), choice, files));
+        this.slices = new ArrayDeque<>();
+        this.files = files;
     }
 
     /// @param isReadAgain see [WantedSeries#isReadAgain]

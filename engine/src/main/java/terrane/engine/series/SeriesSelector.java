@@ -191,11 +191,11 @@ public final class SeriesSelector {
         // Files of an ordinary table share the series that are in memory, and so their selection.
         boolean isLoaded =
                 !SeriesFilter.hasLabels(schema) && files.indexes().known(name).isPresent();
-        if (isLoaded && !filter.hasPrefixes()) {
+        if (isLoaded && !filter.hasRanges()) {
             return Optional.empty();
         }
         return stored(name, path)
-                .filter(head -> !isLoaded || head.index().orElseThrow().hasNarrowPrefixes(filter));
+                .filter(head -> !isLoaded || head.index().orElseThrow().hasNarrowRanges(filter));
     }
 
     /// Whether the series that the conditions leave of a file are found and read faster than DuckDB

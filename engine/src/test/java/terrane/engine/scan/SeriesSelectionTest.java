@@ -38,6 +38,7 @@ import terrane.core.table.Literal;
 import terrane.core.table.MergeMode;
 import terrane.core.table.MetricTables;
 import terrane.core.table.TableSchema;
+import terrane.core.tags.TextRanges;
 import terrane.core.time.SystemClock;
 import terrane.duckdb.DuckDatabase;
 import terrane.engine.index.SelectionMemory;
@@ -566,16 +567,23 @@ class SeriesSelectionTest {
     private SeriesChoice.Condition condition(String name) {
         var ofHosts = any(List.of("", "h", "h1", "h59", "i", "h1 h3 h59 i", "g h10 h11 h9"));
         var prefixes = List.of((name.equals("host") ? ofHosts : "").split(" "));
+        var begun = TextRanges.union(prefixes.stream().map(TextRanges::beginningWith));
+        var ranges =
+                any(
+                        List.of(
+                                begun,
+                                begun,
+                                TextRanges.greaterThan(value(name)),
+                                TextRanges.lessThan(value(name)).and(begun),
+                                TextRanges.lessThan(value(name))
+                                        .and(TextRanges.greaterThan(value(name))),
+                                TextRanges.equalTo(value(name)).complement()));
         int rest = random.nextInt(3);
         var values =
                 random.nextBoolean()
                         ? new SeriesChoice.Listed(
                                 Stream.generate(() -> value(name)).limit(1 + rest * rest).toList())
-                        : new SeriesChoice.Tested(
-                                prefixes,
-                                text ->
-                                        prefixes.stream().anyMatch(text::startsWith)
-                                                && text.hashCode() % 3 != rest);
+                        : new SeriesChoice.Tested(ranges, text -> text.hashCode() % 3 != rest);
         return new SeriesChoice.Condition(name, values, random.nextInt(3) == 0);
     }
 
@@ -585,7 +593,9 @@ class SeriesSelectionTest {
                 value != null
                         && switch (condition.values()) {
                             case SeriesChoice.Listed(var texts) -> texts.contains(value);
-                            case SeriesChoice.Tested(var _, var test) -> test.test(value);
+                            case SeriesChoice.Tested(var ranges, var test) ->
+                                    ranges.contains(value.getBytes(StandardCharsets.UTF_8))
+                                            && test.test(value);
                         };
         return isNamed != condition.isNegated();
     }

@@ -1,6 +1,5 @@
 package terrane.query.promql.select;
 
-import terrane.core.scan.SeriesChoice;
 import terrane.query.promql.LabelMatcher;
 
 import java.util.ArrayList;
@@ -91,7 +90,13 @@ public final class LabelRegex {
 
     /// Each accepted value begins with exactly one of these. Sorted.
     public List<String> prefixes() {
-        return SeriesChoice.Tested.shortest(starts.texts().stream());
+        var kept = new ArrayList<String>();
+        for (var text : starts.texts().stream().sorted().toList()) {
+            if (kept.isEmpty() || !text.startsWith(kept.getLast())) {
+                kept.add(text);
+            }
+        }
+        return kept;
     }
 
     /// @return whether it accepts a value; for many threads

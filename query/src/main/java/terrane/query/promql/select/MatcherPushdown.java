@@ -1,6 +1,7 @@
 package terrane.query.promql.select;
 
 import terrane.core.scan.SeriesChoice;
+import terrane.core.tags.TextRanges;
 import terrane.query.promql.Fragment;
 import terrane.query.promql.LabelMatcher;
 import terrane.query.promql.Labels;
@@ -58,7 +59,10 @@ public final class MatcherPushdown {
                 ? ofOthers(matcher, accepts)
                 : new SeriesChoice.Condition(
                         matcher.name(),
-                        new SeriesChoice.Tested(regex.prefixes(), accepts),
+                        new SeriesChoice.Tested(
+                                TextRanges.union(
+                                        regex.prefixes().stream().map(TextRanges::beginningWith)),
+                                accepts),
                         matcher.isNegated());
     }
 
@@ -71,7 +75,7 @@ public final class MatcherPushdown {
             LabelMatcher matcher, Predicate<String> accepts) {
         return new SeriesChoice.Condition(
                 matcher.name(),
-                new SeriesChoice.Tested(List.of(""), accepts.negate()),
+                new SeriesChoice.Tested(TextRanges.ALL, accepts.negate()),
                 !matcher.isNegated());
     }
 }

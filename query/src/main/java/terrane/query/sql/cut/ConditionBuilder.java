@@ -15,6 +15,7 @@ import terrane.query.sql.cut.relation.FlatRelation;
 import terrane.query.sql.cut.relation.LabelReads;
 import terrane.query.sql.cut.relation.ScanAbility;
 import terrane.query.sql.cut.text.TextChoice;
+import terrane.query.sql.cut.text.TextOperand;
 import terrane.query.sql.cut.text.TextParts;
 import terrane.query.sql.cut.text.TextSearch;
 import terrane.query.sql.tree.Expr;
@@ -22,12 +23,16 @@ import terrane.query.sql.tree.Expr.Kind;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /// The part of a [RowExprBuilder] for comparisons, tests of texts, and logic.
 final class ConditionBuilder {
     /// The scan compares a number with one after the other.
     private static final int CHOICES_MAX = 64;
+
+    private static final Set<String> LIST_SEARCHES =
+            Set.of("contains", "list_contains", "list_has", "array_contains", "array_has");
 
     private final RowExprBuilder values;
     private final FlatRelation relation;
@@ -47,10 +52,29 @@ final class ConditionBuilder {
                 || expression.is(Kind.CONJUNCTION)
                 || Stream.of("OPERATOR_NOT", "OPERATOR_IS_NULL", "OPERATOR_IS_NOT_NULL")
                         .anyMatch(expression::isForm)
-                || (expression.is(Kind.FUNCTION) && TextSearch.isFunction(expression.function()));
+                || (expression.is(Kind.FUNCTION) && TextSearch.isFunction(expression.function()))
+                || searchesTextList(expression);
+    }
+
+    /// Whether it is `list_contains(['a', 'b'], x)`.
+    private static boolean searchesTextList(Expr call) {
+        return call.is(Kind.FUNCTION)
+                && LIST_SEARCHES.contains(call.function())
+                && call.arguments().size() == 2
+                && call.argument(0).function().equals("list_value")
+                && call.argument(0).arguments().stream().allMatch(each -> each.text().isPresent());
     }
 
     RowExpr build(Expr condition) {
+        if (searchesTextList(condition)) {
+            var text =
+                    text(condition.argument(1))
+                            .filter(_ -> values.sqlType(condition.argument(1)).equals(SqlType.TEXT))
+                            .orElseThrow(() ->
+                                    new OtherQueryException(
+                                            "the scan looks only a column of texts up in a list"));
+            return test(text, TextRelation.EQUAL, condition.argument(0).arguments());
+        }
         if (condition.is(Kind.FUNCTION)) {
             return test(condition);
         }
@@ -97,12 +121,6 @@ final class ConditionBuilder {
         return conditions.reduce((a, b) -> RowExprBuilder.small(operation.of(a, b))).orElseThrow();
     }
 
-    /// A column of texts, also in lower case, a label, the name of a day or month, or a
-    /// [TextChoice].
-    private interface Text {
-        RowExpr test(TextRelation relationTo, List<String> others);
-    }
-
     /// The field of texts that an operand is, if the scan may measure it. DuckDB measures a tag
     /// once for each value.
     Optional<Column> textField(Expr operand) {
@@ -117,7 +135,7 @@ final class ConditionBuilder {
     }
 
     /// A column or a label in lower case.
-    private Optional<Text> inLowerCase(Expr operand) {
+    private Optional<TextOperand> inLowerCase(Expr operand) {
         return storedText(operand)
                 .filter(_ ->
                         scope.ability().has(ScanAbility.TEXTS)
@@ -126,7 +144,7 @@ final class ConditionBuilder {
                 .map(text -> (to, others) -> testLowered(text, to, others));
     }
 
-    private Optional<Text> lowered(Expr operand) {
+    private Optional<TextOperand> lowered(Expr operand) {
         boolean isLower =
                 operand.is(Kind.FUNCTION)
                         && operand.function().matches("lower|lcase")
@@ -134,7 +152,8 @@ final class ConditionBuilder {
         return isLower ? inLowerCase(operand.argument(0)) : Optional.empty();
     }
 
-    private static RowExpr testLowered(Text text, TextRelation relationTo, List<String> others) {
+    private static RowExpr testLowered(
+            TextOperand text, TextRelation relationTo, List<String> others) {
         boolean isEqual = relationTo == TextRelation.EQUAL;
         unless(
                 (isEqual || relationTo == TextRelation.LIKE)
@@ -145,14 +164,15 @@ final class ConditionBuilder {
         return text.test(TextRelation.LOWER_LIKE, patterns);
     }
 
-    private Optional<Text> text(Expr operand) {
+    private Optional<TextOperand> text(Expr operand) {
         return lowered(operand)
                 .or(() -> storedText(operand))
                 .or(() -> name(operand))
-                .or(() -> choice(operand));
+                .or(() -> choice(operand))
+                .or(() -> TextOperand.ofCall(operand, this::text));
     }
 
-    private Optional<Text> choice(Expr operand) {
+    private Optional<TextOperand> choice(Expr operand) {
         return values.choice(operand)
                 .map(choice ->
                         (to, others) -> {
@@ -162,7 +182,7 @@ final class ConditionBuilder {
                         });
     }
 
-    private Optional<Text> name(Expr operand) {
+    private Optional<TextOperand> name(Expr operand) {
         return values.name(operand)
                 .map(name ->
                         (to, others) -> {
@@ -171,7 +191,7 @@ final class ConditionBuilder {
                         });
     }
 
-    private Optional<Text> storedText(Expr operand) {
+    private Optional<TextOperand> storedText(Expr operand) {
         var bare = operand.withoutCastToText();
         if (!bare.isAt(operand)) {
             return storedText(bare)
@@ -316,7 +336,7 @@ final class ConditionBuilder {
         return types.stream().reduce(types.getFirst(), ScanType::comparedWith);
     }
 
-    private RowExpr test(Text text, TextRelation relationTo, List<Expr> others) {
+    private RowExpr test(TextOperand text, TextRelation relationTo, List<Expr> others) {
         return text.test(relationTo, others.stream().map(this::constantText).toList());
     }
 
@@ -353,7 +373,7 @@ final class ConditionBuilder {
         return withoutCase(operand).orElseThrow().test(TextRelation.LIKE, search.patterns());
     }
 
-    private Optional<Text> withoutCase(Expr operand) {
+    private Optional<TextOperand> withoutCase(Expr operand) {
         return lowered(operand).or(() -> inLowerCase(operand));
     }
 

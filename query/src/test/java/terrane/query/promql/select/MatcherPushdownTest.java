@@ -7,8 +7,10 @@ import org.junit.jupiter.api.Test;
 
 import terrane.core.TerraneException;
 import terrane.core.scan.SeriesChoice;
+import terrane.core.tags.TextRanges;
 import terrane.query.promql.LabelMatcher;
 
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Predicate;
@@ -100,7 +102,11 @@ class MatcherPushdownTest {
     }
 
     private static List<String> prefixes(String regex) {
-        return ((SeriesChoice.Tested) values(regex)).prefixes();
+        var ranges = ((SeriesChoice.Tested) values(regex)).ranges();
+        var prefixes = new LabelRegex(regex).prefixes();
+        assertThat(ranges)
+                .isEqualTo(TextRanges.union(prefixes.stream().map(TextRanges::beginningWith)));
+        return prefixes;
     }
 
     private static boolean isValid(String regex) {
@@ -117,8 +123,8 @@ class MatcherPushdownTest {
         boolean isNamed =
                 switch (condition.values()) {
                     case SeriesChoice.Listed(var texts) -> texts.contains(value);
-                    case SeriesChoice.Tested(var prefixes, var test) ->
-                            prefixes.stream().filter(value::startsWith).count() == 1
+                    case SeriesChoice.Tested(var ranges, var test) ->
+                            ranges.contains(value.getBytes(StandardCharsets.UTF_8))
                                     && test.test(value);
                 };
         return (isNamed && !value.isEmpty()) != condition.isNegated();

@@ -84,10 +84,8 @@ record JoinOrder(QueryNode select, List<JoinLeaf> leaves, FunctionKinds function
 
     private Choice choice(JoinLeaf leaf) {
         var table = leaf.table().orElseThrow();
-        var listed =
-                leaf.isFlat() && JoinTree.isKept(leaf.node(), select.from())
-                        ? SizeGuess.listed(table, select)
-                        : List.<Expr>of();
+        boolean isFiltered = leaf.isFlat() && JoinTree.isKept(leaf.node(), select.from());
+        var listed = isFiltered ? SizeGuess.listed(table, select) : List.<Expr>of();
         if (SizeGuess.keys(table, select).stream().anyMatch(listed::contains)) {
             return Choice.KEYS;
         }
@@ -95,7 +93,11 @@ record JoinOrder(QueryNode select, List<JoinLeaf> leaves, FunctionKinds function
                 leaves.stream()
                         .flatMap(each -> each.table().stream())
                         .anyMatch(each -> SizeGuess.tagCount(each) > SizeGuess.tagCount(table));
-        return SizeGuess.choosesSeries(table) || (describes && !listed.isEmpty())
+        return SizeGuess.choosesSeries(table)
+                        || (describes && !listed.isEmpty())
+                        || (isFiltered
+                                && !table.scan().table().isPhysical()
+                                && SizeGuess.searchesTags(table, select))
                 ? Choice.SERIES
                 : Choice.NOTHING;
     }

@@ -1,6 +1,7 @@
 package terrane.query.sql.cut.relation;
 
 import terrane.core.table.Column;
+import terrane.query.sql.cut.text.TextSearch;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.QueryNode;
 import terrane.query.sql.tree.RelationNode;
@@ -11,6 +12,14 @@ import java.util.stream.Stream;
 
 /// Guesses which of the tables of a join has fewer rows that count. Only speed depends on it.
 public final class SizeGuess {
+    private static final List<String> EXCLUSIONS =
+            List.of(
+                    "OPERATOR_NOT",
+                    "OPERATOR_IS_NOT_NULL",
+                    "COMPARE_NOTEQUAL",
+                    "COMPARE_NOT_IN",
+                    "COMPARE_DISTINCT_FROM");
+
     private SizeGuess() {}
 
     /// A table of measurements has more tags than one that describes its series.
@@ -34,11 +43,24 @@ public final class SizeGuess {
     /// The columns and labels whose values a SELECT lists, also through a view or as keys of USING.
     /// They are resolved.
     public static List<Expr> listed(FlatRelation flat, QueryNode select) {
-        var resolved =
-                Stream.concat(
+        return compared(ownConditions(flat, select), flat);
+    }
+
+    /// Whether a SELECT has a condition on its tags alone that does more than leave some out, such
+    /// as a pattern. [#choosesSeries] knows only comparisons, and none behind a view.
+    public static boolean searchesTags(FlatRelation flat, QueryNode select) {
+        return ownConditions(flat, select)
+                .filter(each -> EXCLUSIONS.stream().noneMatch(each::isForm))
+                .filter(each -> !TextSearch.isNegation(each.function()))
+                .map(flat::storedIn)
+                .anyMatch(read -> !read.isEmpty() && read.stream().allMatch(SizeGuess::isTag));
+    }
+
+    private static Stream<Expr> ownConditions(FlatRelation flat, QueryNode select) {
+        return Stream.concat(
                         flat.conditions().stream().map(FlatRelation.Condition::resolved),
-                        resolve(Trees.conjuncts(select).stream(), flat));
-        return compared(resolved.filter(each -> !flat.hasForeignName(each)), flat);
+                        resolve(Trees.conjuncts(select).stream(), flat))
+                .filter(each -> !flat.hasForeignName(each));
     }
 
     /// The same for those by which it is joined.
