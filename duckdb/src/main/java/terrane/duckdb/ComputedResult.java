@@ -13,8 +13,12 @@ import org.apache.arrow.vector.types.pojo.Schema;
 import org.duckdb.DuckDBResultSet;
 import org.jspecify.annotations.Nullable;
 
+import terrane.core.ErrorCode;
+import terrane.core.TerraneException;
+
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
 import java.sql.SQLException;
@@ -27,6 +31,8 @@ import java.util.Queue;
 /// The whole result of a query: its first rows in memory, and the others in a [ScratchFile]
 /// (decision 0143). Its methods run within steps, and it is closed with its session.
 public final class ComputedResult implements AutoCloseable {
+    /// Arrow takes no longer name from DuckDB.
+    public static final int NAME_BYTES_MAX = Short.MAX_VALUE - 1;
 
     private static final long BATCH_ROWS = 8_192;
 
@@ -110,7 +116,15 @@ public final class ComputedResult implements AutoCloseable {
     }
 
     public Schema schema() throws IOException {
-        return reader.getVectorSchemaRoot().getSchema();
+        try {
+            return reader.getVectorSchemaRoot().getSchema();
+        } catch (BufferUnderflowException _) { // how Arrow misses the end of a name
+            throw TerraneException.rejected(
+                    ErrorCode.TOO_LARGE,
+                    "the name of a column or of a field of a struct is too long; give it a shorter"
+                        + " one: max_bytes=%d",
+                    NAME_BYTES_MAX);
+        }
     }
 
     public boolean hasNext() {

@@ -28,4 +28,31 @@ class DeepQueryTest {
                     .containsExactly("| 3 |");
         }
     }
+
+    @Test
+    void anExpressionMayBeLongerThanAnyHeading(CaseCluster cluster) throws Exception {
+        try (var session = cluster.open("long_headings")) {
+            session.execute("CREATE TABLE t (host STRING PRIMARY KEY, ts TIMESTAMP TIME INDEX)");
+            session.execute("INSERT INTO t VALUES ('höst-7', 0), ('other', 0)");
+            String isListed =
+                    IntStream.range(0, 3_000)
+                            .mapToObj("'höst-%d'"::formatted)
+                            .collect(Collectors.joining(", ", "host IN (", ")"));
+            String count = "count(*) FILTER (WHERE %s)".formatted(isListed);
+
+            assertThat(session.run("SELECT " + count + " FROM t").rows()).containsExactly("| 1 |");
+            assertThat(session.run("FROM (SELECT %s FROM t) ORDER BY 1".formatted(isListed)).rows())
+                    .containsExactly("| false |", "| true |");
+            // The heading of a text has its quotes.
+            for (int length : new int[] {32_764, 32_765}) {
+                String text = "x".repeat(length);
+                assertThat(session.runOnce("SELECT '" + text + "'").rows())
+                        .containsExactly("| " + text + " |");
+            }
+            assertThat(
+                            session.runOnce("SELECT {'%s': 1} AS s".formatted("x".repeat(33_000)))
+                                    .error())
+                    .hasValueSatisfying(error -> assertThat(error).contains("TRN-005"));
+        }
+    }
 }

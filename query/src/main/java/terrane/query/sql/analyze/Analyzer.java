@@ -216,6 +216,13 @@ public final class Analyzer {
 
     /// A column keeps the name that its expression had before the rules.
     private void item(Expr item, Site site, boolean isRange) {
+        if (item.alias().isEmpty()
+                && !isRange
+                && !item.has(Kind.STAR)
+                && analysis.binder().needsHeading(item)) {
+            item.nameAs(analysis.binder().heading(item));
+            analysis.noteChange();
+        }
         boolean isNamed =
                 item.alias().isPresent()
                         || item.is(Kind.CONSTANT)

@@ -2,6 +2,7 @@ package terrane.query.sql.analyze;
 
 import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
+import terrane.duckdb.ComputedResult;
 import terrane.duckdb.DuckSession;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.FunctionKinds;
@@ -11,6 +12,7 @@ import terrane.query.sql.tree.SqlAst;
 import terrane.query.sql.tree.SqlNodes;
 import terrane.query.sql.tree.TreeNotes;
 
+import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,6 +35,8 @@ public final class Binder {
 
     /// A short expression can have a value that would not fit into the heap.
     private static final int VALUE_CHARS_MAX = 1 << 20;
+
+    private static final int SHORT_HEADING_CHARS = 254;
 
     private final DuckSession session;
     private final FunctionKinds functions;
@@ -179,8 +183,26 @@ public final class Binder {
         return QueryNode.select(List.of(item), RelationNode.none());
     }
 
-    /// The name that DuckDB gives to a column with this expression.
+    /// The name that DuckDB gives to a column with this expression, or its beginning if no result
+    /// could have it.
     public String heading(Expr expression) {
+        String whole = wholeHeading(expression);
+        return isTooLong(whole)
+                ? whole.substring(0, whole.offsetByCodePoints(0, SHORT_HEADING_CHARS)) + "…"
+                : whole;
+    }
+
+    /// Whether a column with this expression must be named, because DuckDB's name is too long.
+    boolean needsHeading(Expr expression) {
+        // To print the tree takes a call of DuckDB, and it is longer than its text.
+        return isTooLong(expression.node().toString()) && isTooLong(wholeHeading(expression));
+    }
+
+    private static boolean isTooLong(String name) {
+        return name.getBytes(StandardCharsets.UTF_8).length > ComputedResult.NAME_BYTES_MAX;
+    }
+
+    private String wholeHeading(Expr expression) {
         var query = selecting(expression);
         return remember(
                 answers.headings,
