@@ -127,8 +127,23 @@ public final class TextRanges {
     }
 
     public boolean contains(byte[] text) {
-        int found = Arrays.binarySearch(bounds, text, Arrays::compareUnsigned);
-        return (found >= 0 ? found : -found - 2) % 2 == 0;
+        return contains(text, 0, text.length);
+    }
+
+    /// For the text between two places.
+    public boolean contains(byte[] bytes, int from, int to) {
+        int low = 0;
+        int high = bounds.length;
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (Arrays.compareUnsigned(bounds[middle], 0, bounds[middle].length, bytes, from, to)
+                    <= 0) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low % 2 == 1;
     }
 
     /// Of ranges.

@@ -6,6 +6,7 @@ import terrane.core.scan.SeriesChoice;
 import terrane.core.table.ColumnType;
 import terrane.core.table.Literal;
 import terrane.core.table.TableSchema;
+import terrane.core.tags.LikeRanges;
 import terrane.core.tags.TextRanges;
 
 import java.util.ArrayList;
@@ -113,19 +114,10 @@ public final class TagRanges {
                     case EQUAL -> texts.stream().map(TextRanges::equalTo);
                     case LESS -> texts.stream().map(TextRanges::lessThan);
                     case GREATER -> texts.stream().map(TextRanges::greaterThan);
-                    case LIKE -> texts.stream().map(TagRanges::beginningLike);
+                    case LIKE -> texts.stream().map(LikeRanges::of);
                     case HAS_TERM, LOWER_LIKE -> Stream.of(TextRanges.ALL);
                 };
         var union = TextRanges.union(passing);
         return result ? union : union.complement();
-    }
-
-    private static TextRanges beginningLike(String pattern) {
-        var prefix = new StringBuilder();
-        for (int i = 0; i < pattern.length() && "%_".indexOf(pattern.charAt(i)) < 0; i++) {
-            i += pattern.charAt(i) == '\\' && i + 1 < pattern.length() ? 1 : 0;
-            prefix.append(pattern.charAt(i));
-        }
-        return TextRanges.beginningWith(prefix.toString());
     }
 }

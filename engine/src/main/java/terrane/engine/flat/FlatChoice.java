@@ -35,7 +35,7 @@ public final class FlatChoice {
     /// The cache has no room for the series of several files with more than these.
     private static final long CACHED_SERIES_MAX = HeapLimit.of(256L << 20, 16) / 256;
 
-    /// An index is faster if it leaves at most this part of a file's pages of series.
+    /// An index is faster if it leaves at most this part of a file's series, see [FileIndex#weigh].
     private static final int PAGES_PART = 4;
 
     /// The same of a memtable's series.
@@ -161,7 +161,7 @@ public final class FlatChoice {
     private boolean isSelective(SeriesFilter filter) throws IOException {
         var file = largestFile;
         if (file != null) {
-            return SeriesSelector.of(request, files).estimateShare(file.file().name(), file.path())
+            return SeriesSelector.of(request, files).weighShare(file.file().name(), file.path())
                             * PAGES_PART
                     <= 1;
         }

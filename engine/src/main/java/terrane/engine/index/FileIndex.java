@@ -158,6 +158,12 @@ public final class FileIndex {
         return new FileSearch(this, filter, blocks).findPages();
     }
 
+    /// How many neighbouring series a scan reads in the time that it takes for those that probably
+    /// meet the conditions on tags. Less than the [#estimate] for many rare values.
+    public int weigh(SeriesFilter filter, IndexBlocks.Source blocks) {
+        return new FileSearch(this, filter, blocks).weigh();
+    }
+
     /// About what this takes in memory.
     public long sizeBytes() {
         long bytes = 12L * positions.length + (labels == null ? 0 : labels.sizeBytes());

@@ -20,6 +20,12 @@ final class FileSearch {
     /// Of a greater part of the texts of labels, nearly each page has several.
     private static final int FEW_TEXTS_SHARE = 64;
 
+    /// A series that lies apart from the others costs a scan as much as so many neighbours.
+    private static final int APART_COST = 8;
+
+    /// Of a tag with more series for each value, an average says too little.
+    private static final int RARE_SERIES_MAX = 64;
+
     private final FileIndex index;
     private final SeriesFilter filter;
     private final IndexBlocks.Source blocks;
@@ -38,6 +44,9 @@ final class FileSearch {
     private final int[][] found;
 
     private int count;
+
+    /// See [#weigh].
+    private long weight = Long.MAX_VALUE;
 
     /// The page that is being read, as `found` without the first rows; and which columns of it are
     /// decoded.
@@ -122,6 +131,20 @@ final class FileSearch {
         pages.set(0, index.positions.length - 1);
         filter.tags().forEach(this::narrow);
         return pages.cardinality() * FileIndex.PAGE_SERIES;
+    }
+
+    /// See [FileIndex#weigh].
+    int weigh() {
+        int atMost = findPages();
+        return (int) Math.min(atMost, weight);
+    }
+
+    /// A value that is in no more pages than its tag's average explains has few series in each.
+    private long weight(int tag, int pageCount) {
+        int average = Math.ceilDiv(index.seriesCount, index.values[tag].keyCount());
+        return average <= RARE_SERIES_MAX && pageCount <= 2 * average
+                ? (long) APART_COST * Math.max(average, pageCount)
+                : (long) FileIndex.PAGE_SERIES * pageCount;
     }
 
     /// Finds the codes and rows of the series, and reads none of their values.
@@ -231,17 +254,20 @@ final class FileSearch {
         var condition = onTag.condition();
         var named = new BitSet();
         var theirPages = new BitSet();
+        long[] theirWeight = {0};
         if (tag >= 0 && !pages.isEmpty()) {
             condition.visit(
                     values[tag],
                     term -> {
                         named.set(term.code() + 1);
                         term.addTo(theirPages);
+                        theirWeight[0] += weight(tag, term.count());
                     });
             conditions.add(new Codes(tag, named, condition.isNegated()));
         }
         if (!condition.isNegated()) {
             pages.and(theirPages);
+            weight = Math.min(weight, theirWeight[0]);
         }
     }
 

@@ -17,6 +17,9 @@ final class TermPages {
     /// A search passes half the keys of a page, in a microsecond or two.
     private static final int SEARCHED_KEYS_MAX = 128;
 
+    /// A search takes as long as to visit so many keys.
+    private static final int SEEK_COST = 8;
+
     /// Keys without postings are long and alike, and compress better in larger pages.
     private static final int PAGE_KEYS_MAX = 512;
 
@@ -312,9 +315,11 @@ final class TermPages {
         public long scanCost(TextRanges ranges) {
             long cost = 0;
             for (int range = 0; range < ranges.count() && firstKeys.length > 0; range++) {
-                cost +=
+                int keys =
                         firstCodes[lastPage(ranges.end(range)) + 1]
                                 - firstCodes[pageOf(ranges.from(range))];
+                // It mostly has only a part of its first and last page.
+                cost += Math.max(SEEK_COST, keys - SEARCHED_KEYS_MAX);
             }
             return cost;
         }

@@ -7,6 +7,7 @@ import terrane.core.scan.Predicate;
 import terrane.core.scan.SeriesChoice;
 import terrane.core.table.MetricTables;
 import terrane.core.table.TableSchema;
+import terrane.engine.index.FileIndex;
 import terrane.engine.index.FileIndexWriter;
 import terrane.engine.index.IndexBlocks;
 import terrane.engine.index.LabelRange;
@@ -35,6 +36,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import java.util.function.ToIntBiFunction;
 
 /// Cuts sources with many series down to those that the conditions of one query leave. The rest of
 /// the query sees such a *selection* as a source with few series. Safe for many threads.
@@ -211,12 +213,22 @@ public final class SeriesSelector {
 
     /// At most this part of a file's series meets the conditions on tags; 1 if no index tells.
     public double estimateShare(String name, Path path) throws IOException {
+        return share(name, path, (index, blocks) -> index.estimate(filter, blocks));
+    }
+
+    /// The same by [FileIndex#weigh].
+    public double weighShare(String name, Path path) throws IOException {
+        return share(name, path, (index, blocks) -> index.weigh(filter, blocks));
+    }
+
+    private double share(String name, Path path, ToIntBiFunction<FileIndex, CachedBlocks> count)
+            throws IOException {
         var head = filter.isEmpty() ? null : stored(name, path).orElse(null);
         if (head == null) {
             return 1;
         }
         var index = head.index().orElseThrow();
-        double series = read(name, path, head, blocks -> index.estimate(filter, blocks));
+        double series = read(name, path, head, blocks -> count.applyAsInt(index, blocks));
         return series / index.seriesCount();
     }
 
@@ -228,7 +240,7 @@ public final class SeriesSelector {
         }
         var index = head.index().orElseThrow();
         return index.searchCost(filter) * FEW_SHARE <= index.seriesCount()
-                && estimateShare(name, path) * SELECTIVE_SHARE <= 1;
+                && weighShare(name, path) * SELECTIVE_SHARE <= 1;
     }
 
     private <T> T read(

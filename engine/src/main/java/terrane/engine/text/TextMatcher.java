@@ -6,14 +6,20 @@ import terrane.core.rows.Dictionary;
 import terrane.core.scan.RowExpr;
 import terrane.core.scan.Words;
 import terrane.core.table.MetricTables;
+import terrane.core.tags.LikeRanges;
+import terrane.core.tags.TextRanges;
 import terrane.engine.page.PlainTexts;
 
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
 /// Tests texts in UTF-8 as a [RowExpr.TextTest] says.
 public final class TextMatcher {
+    /// So many patterns are tried one after the other.
+    private static final int TRIED_MAX = 8;
+
     private TextMatcher() {}
 
     /// @return gives 1 for a text that passes, and else 0
@@ -30,7 +36,25 @@ public final class TextMatcher {
                     (bytes, from, to) -> all.find(bytes, from, to - from) >= 0 ? 1 : 0,
                     TextFilter.Probe.ofValues(texts));
         }
+        if (test.relation() == RowExpr.TextRelation.LIKE && texts.size() > TRIED_MAX) {
+            return ofManyPatterns(test.texts());
+        }
         var tests = texts.stream().map(text -> of(test.relation(), text)).toList();
+        return new AnyOf(tests, TextFilter.Probe.ofAny(tests));
+    }
+
+    /// One search takes the place of all patterns that are a text or its beginning.
+    private static TextFunction ofManyPatterns(List<String> patterns) {
+        var ranges =
+                TextRanges.union(patterns.stream().filter(LikeRanges::isExact).map(LikeRanges::of));
+        var tests = new ArrayList<TextFunction>();
+        if (ranges.count() > 0) {
+            tests.add((bytes, from, to) -> ranges.contains(bytes, from, to) ? 1 : 0);
+        }
+        patterns.stream()
+                .filter(pattern -> !LikeRanges.isExact(pattern))
+                .map(pattern -> pattern.getBytes(StandardCharsets.UTF_8))
+                .forEach(pattern -> tests.add(of(RowExpr.TextRelation.LIKE, pattern)));
         return new AnyOf(tests, TextFilter.Probe.ofAny(tests));
     }
 

@@ -14,6 +14,7 @@ import terrane.query.sql.cut.relation.CutScope;
 import terrane.query.sql.cut.relation.FlatRelation;
 import terrane.query.sql.cut.relation.LabelReads;
 import terrane.query.sql.cut.relation.ScanAbility;
+import terrane.query.sql.cut.text.TextAlternatives;
 import terrane.query.sql.cut.text.TextChoice;
 import terrane.query.sql.cut.text.TextOperand;
 import terrane.query.sql.cut.text.TextParts;
@@ -83,7 +84,10 @@ final class ConditionBuilder {
         String form = condition.node().path("type").asString("");
         return switch (form) {
             case "CONJUNCTION_AND" -> join(Operation.AND, operands.stream().map(this::truth));
-            case "CONJUNCTION_OR" -> join(Operation.OR, operands.stream().map(this::truth));
+            case "CONJUNCTION_OR" ->
+                    join(
+                            Operation.OR,
+                            TextAlternatives.merged(operands.stream().map(this::truth).toList()));
             case "OPERATOR_NOT" -> Operation.NOT.of(truth(first));
             case "OPERATOR_IS_NULL" -> isNull(first);
             case "OPERATOR_IS_NOT_NULL" -> Operation.NOT.of(isNull(first));

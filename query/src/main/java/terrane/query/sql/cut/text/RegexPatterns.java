@@ -1,5 +1,7 @@
 package terrane.query.sql.cut.text;
 
+import terrane.core.tags.LikeRanges;
+
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -13,8 +15,17 @@ final class RegexPatterns {
     /// The scan searches a text for one after the other.
     private static final int PATTERNS_MAX = 8;
 
-    /// Also bounds the depth of groups.
     private static final int LENGTH_MAX = 500;
+
+    /// It looks texts and their beginnings up all at once.
+    private static final int LISTED_MAX = 20_000;
+
+    private static final int LISTED_CHARS_MAX = 1 << 19;
+
+    /// Of all patterns that are made on the way, which bounds time and memory.
+    private static final int CHARS_MAX = 1 << 23;
+
+    private static final int DEPTH_MAX = 250;
 
     private static final String IGNORE_CASE = "(?i)";
     private static final List<String> ANYTHING = List.of("%");
@@ -29,32 +40,51 @@ final class RegexPatterns {
 
     private final String regex;
     private final boolean ignoresCase;
+    private final int patternsMax;
     private int at;
+    private int depth;
+    private long chars;
     private boolean isExact = true;
     private boolean isUnknown;
 
-    private RegexPatterns(String regex, boolean ignoresCase) {
+    private RegexPatterns(String regex, boolean ignoresCase, int patternsMax) {
         this.regex = regex;
+        this.patternsMax = patternsMax;
         this.at = regex.startsWith(IGNORE_CASE) ? IGNORE_CASE.length() : 0;
         this.ignoresCase = ignoresCase || at > 0;
     }
 
     /// @param isWhole whether it must match a whole text
     static Optional<TextSearch> of(String regex, boolean isWhole, boolean ignoresCase) {
-        if (regex.length() > LENGTH_MAX) {
-            return Optional.empty();
-        }
-        var parser = new RegexPatterns(regex, ignoresCase);
+        return new RegexPatterns(regex, ignoresCase, LISTED_MAX)
+                .search(isWhole)
+                .filter(RegexPatterns::isList)
+                .or(() ->
+                        regex.length() > LENGTH_MAX
+                                ? Optional.empty()
+                                : new RegexPatterns(regex, ignoresCase, PATTERNS_MAX)
+                                        .search(isWhole));
+    }
+
+    /// Whether it lists texts or their beginnings, as Grafana does for a variable.
+    private static boolean isList(TextSearch search) {
+        return search.isExact()
+                && !search.lowers()
+                && chars(search.patterns()) <= LISTED_CHARS_MAX
+                && search.patterns().stream().allMatch(LikeRanges::isExact);
+    }
+
+    private Optional<TextSearch> search(boolean isWhole) {
         var patterns = new ArrayList<String>();
         do {
-            String start = parser.take('^') || isWhole ? "" : "%";
-            var middles = parser.sequence(/* isOutermost= */ true);
-            String end = parser.take('$') || isWhole ? "" : "%";
+            String start = take('^') || isWhole ? "" : "%";
+            var middles = sequence(/* isOutermost= */ true);
+            String end = take('$') || isWhole ? "" : "%";
             middles.forEach(middle -> patterns.add(start + middle + end));
-        } while (parser.take('|'));
-        return parser.isUnknown || parser.at < regex.length() || patterns.size() > PATTERNS_MAX
+        } while (take('|'));
+        return isUnknown || at < regex.length() || patterns.size() > patternsMax
                 ? Optional.empty()
-                : Optional.of(new TextSearch(patterns, parser.ignoresCase, parser.isExact));
+                : Optional.of(new TextSearch(patterns, ignoresCase, isExact));
     }
 
     private List<String> sequence(boolean isOutermost) {
@@ -65,13 +95,24 @@ final class RegexPatterns {
             var parts = atom();
             boolean isRepeated = take(REPETITION);
             var next =
-                    isRepeated || patterns.size() * parts.size() > PATTERNS_MAX
+                    isRepeated || (long) patterns.size() * parts.size() > patternsMax
                             ? inexact(ANYTHING)
                             : parts;
-            patterns =
-                    patterns.stream().flatMap(start -> next.stream().map(start::concat)).toList();
+            patterns = product(patterns, next);
         }
         return patterns;
+    }
+
+    private List<String> product(List<String> starts, List<String> ends) {
+        chars += ends.size() * chars(starts) + starts.size() * chars(ends);
+        isUnknown |= chars > CHARS_MAX;
+        return isUnknown
+                ? ANYTHING
+                : starts.stream().flatMap(start -> ends.stream().map(start::concat)).toList();
+    }
+
+    private static long chars(List<String> patterns) {
+        return patterns.stream().mapToLong(each -> each.length() + 1).sum();
     }
 
     private boolean endsSequence(int place) {
@@ -80,10 +121,12 @@ final class RegexPatterns {
 
     private List<String> atom() {
         if (take(GROUP)) {
+            isUnknown |= ++depth > DEPTH_MAX;
             var choices = new ArrayList<String>();
             do {
                 choices.addAll(sequence(/* isOutermost= */ false));
             } while (take('|'));
+            depth--;
             isUnknown |= !take(')');
             return Collections.unmodifiableList(choices);
         }
