@@ -8,6 +8,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// Among enough series for an index, conditions that leave a tag or a label only some ranges of
 /// texts read few rows, and lose none.
@@ -106,10 +109,37 @@ class TagRangePropertyTest {
                         "left(coalesce(k, ''), $n) = '$k'",
                         "coalesce(left(k, $n), 'x') = 'x'",
                         "list_contains(['$k', '$k1', '$k2'], k)",
+                        list("k ~ '^(", "$k%d", "|", ")$'"),
+                        list("k ~ '^(?:", "$k%d", "|", "|x)'"),
+                        list("(", "k LIKE '$k%d%%'", " OR ", " OR k LIKE '_77')"),
+                        list("(", "k = '$k%d' OR s = 'x'", " OR ", ")"),
                         "s < 's2'",
                         "v > 20000")
                 .replace("$k", text)
                 .replace("$n", String.valueOf(dice.below(6)));
+    }
+
+    /// More than a scan tries one after the other.
+    private String list(String before, String form, String between, String behind) {
+        return Stream.generate(() -> form.formatted(dice.below(300)))
+                .limit(9 + dice.below(150))
+                .collect(Collectors.joining(between, before, behind));
+    }
+
+    @Test
+    void longListsReadFewRows() throws Exception {
+        var values = IntStream.range(0, 200).mapToObj(i -> "d" + (18_001 + 90 * i)).toList();
+        var conditions =
+                List.of(
+                        "k IN ('%s')".formatted(String.join("', '", values)),
+                        "k ~ '^(%s)$'".formatted(String.join("|", values)),
+                        "k LIKE '%s%%'"
+                                .formatted(String.join("%' OR k LIKE '", values.subList(0, 130))));
+        for (String condition : conditions) {
+            assertThat(rowsRead("SELECT s, max(v + 1) FROM t WHERE " + condition + " GROUP BY s"))
+                    .as(condition)
+                    .isBetween(100L, 400L);
+        }
     }
 
     @Test

@@ -12,6 +12,7 @@ import terrane.engine.series.RowCollector;
 import terrane.engine.series.SeriesRun;
 import terrane.engine.statistics.RowGroup;
 import terrane.engine.statistics.RowGroupMemo;
+import terrane.engine.statistics.TextBounds;
 import terrane.engine.statistics.ValueRange;
 import terrane.engine.top.DeferredRows;
 
@@ -58,6 +59,9 @@ final class TopOutput implements PieceOutput {
 
     /// Of the first key.
     private final RowGroupMemo<ValueRange> ranges;
+
+    /// The same if it is a column of texts.
+    private final RowGroupMemo<Optional<TextBounds>> texts;
 
     private final TagGroups groups;
     private final GroupParts parts;
@@ -191,6 +195,11 @@ final class TopOutput implements PieceOutput {
         this.keys = shape.keys().stream().map(key -> key(key, compiler)).toList();
         this.ranges =
                 new RowGroupMemo<>(group -> compiler.range(shape.keys().getFirst().value(), group));
+        this.texts =
+                new RowGroupMemo<>(group ->
+                        shape.keys().getFirst().value() instanceof RowExpr.Stored(int id)
+                                ? group.texts(compiler.column(id))
+                                : Optional.empty());
         this.limit = shape.count();
         this.ties = shape.ties();
         this.keptMax = WorkerMemory.BYTES_MAX / (2L * rowBytes + CANDIDATE_BYTES);
@@ -300,9 +309,12 @@ final class TopOutput implements PieceOutput {
                 || limit == 0
                 || !isFull()
                 || keys.isEmpty()
-                || keys.getFirst().numbers().isEmpty()
+                || keys.getFirst().tag().isPresent()
                 || best.element().ranks[0] != 0) {
             return true;
+        }
+        if (keys.getFirst().numbers().isEmpty()) {
+            return texts.of(group).map(this::canEnter).orElse(true);
         }
         long bound = ranges.of(group).best(keys.getFirst().order());
         boolean canTie =
@@ -333,6 +345,14 @@ final class TopOutput implements PieceOutput {
     private boolean canEnter(long least, long most) {
         var first = keys.getFirst();
         return Math.min(first.directed(least), first.directed(most)) <= threshold();
+    }
+
+    /// Whether a first key that is a text could be good enough.
+    private boolean canEnter(TextBounds bounds) {
+        var first = keys.getFirst();
+        byte[] text = bounds.first(first.order().isDescending());
+        return (bounds.hasNulls() && first.order().hasNullsFirst())
+                || first.directed(text, best.element().texts[0]) <= 0;
     }
 
     @Override

@@ -6,12 +6,11 @@ import terrane.core.scan.SeriesChoice;
 import terrane.core.table.ColumnType;
 import terrane.core.table.Literal;
 import terrane.core.table.TableSchema;
-import terrane.core.tags.LikeRanges;
+import terrane.core.tags.TestedTexts;
 import terrane.core.tags.TextRanges;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /// Finds the ranges in which a tag or a label lies in all rows that pass some filters, so that an
 /// index can look them up. The filters stay. Unless the ranges have all texts, no null passes.
@@ -73,11 +72,11 @@ public final class TagRanges {
     private TextRanges when(RowExpr condition, boolean result) {
         if (condition instanceof RowExpr.TextTest(int id, var relation, var texts)
                 && subject.equals(new RowExpr.Stored(id))) {
-            return when(relation, texts, result);
+            return TestedTexts.of(relation, texts, result);
         }
         if (condition instanceof RowExpr.LabelTest(var label, var relation, var texts)
                 && subject.equals(label)) {
-            return when(relation, texts, result);
+            return TestedTexts.of(relation, texts, result);
         }
         if (condition instanceof RowExpr.WholeValue(long value) && (value != 0) != result) {
             return TextRanges.NONE;
@@ -100,24 +99,5 @@ public final class TagRanges {
                             .or(when(last, result));
             default -> TextRanges.ALL;
         };
-    }
-
-    private static TextRanges when(
-            RowExpr.TextRelation relation, List<String> texts, boolean result) {
-        boolean isOrder =
-                relation == RowExpr.TextRelation.LESS || relation == RowExpr.TextRelation.GREATER;
-        if (!result && !isOrder) {
-            return TextRanges.ALL; // nearly all texts differ from a value or a pattern
-        }
-        Stream<TextRanges> passing =
-                switch (relation) {
-                    case EQUAL -> texts.stream().map(TextRanges::equalTo);
-                    case LESS -> texts.stream().map(TextRanges::lessThan);
-                    case GREATER -> texts.stream().map(TextRanges::greaterThan);
-                    case LIKE -> texts.stream().map(LikeRanges::of);
-                    case HAS_TERM, LOWER_LIKE -> Stream.of(TextRanges.ALL);
-                };
-        var union = TextRanges.union(passing);
-        return result ? union : union.complement();
     }
 }

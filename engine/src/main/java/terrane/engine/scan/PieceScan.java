@@ -8,7 +8,6 @@ import terrane.core.TerraneException;
 import terrane.core.memory.WorkerMemory;
 import terrane.core.scan.LastRowPiece;
 import terrane.core.scan.PieceRequest;
-import terrane.core.scan.RowExpr;
 import terrane.core.scan.ScanRequest;
 import terrane.core.scan.SeriesChoice;
 import terrane.core.scan.TimeRange;
@@ -43,9 +42,8 @@ import terrane.engine.series.SliceReader;
 import terrane.engine.series.SortedSource;
 import terrane.engine.series.WantedSeries;
 import terrane.engine.share.FirstRowShares;
-import terrane.engine.statistics.ExprRanges;
-import terrane.engine.statistics.RowGroup;
 import terrane.engine.tags.LabelColumns;
+import terrane.engine.top.KeyBound;
 import terrane.engine.version.HiddenRows;
 import terrane.engine.window.BucketChoice;
 import terrane.engine.window.WindowStage;
@@ -137,10 +135,9 @@ final class PieceScan {
         void read(PieceWorker worker) throws IOException;
     }
 
-    /// @param best see [#best]
-    private record Task(TimeRange times, long best, boolean isFlat, Reading reading) {
+    private record Task(TimeRange times, KeyBound best, boolean isFlat, Reading reading) {
         Task(TimeRange times, Reading reading) {
-            this(times, Long.MIN_VALUE, false, reading);
+            this(times, KeyBound.BEST, false, reading);
         }
     }
 
@@ -381,7 +378,7 @@ final class PieceScan {
             var footer = files.footer(file.file().name(), file.path());
             rowCount += footer.rowCount();
             for (var part : planner.parts(file.file(), file.path(), times)) {
-                long best = best(footer, part.from(), part.to());
+                var best = best(footer, part.from(), part.to());
                 tasks.add(new Task(times, best, true, worker -> worker.read(part)));
             }
             return;
@@ -390,7 +387,7 @@ final class PieceScan {
             var part = planner.part(block, times);
             var own = times.intersection(block.records().times());
             rowCount += block.records().rowCount();
-            tasks.add(new Task(own, Long.MIN_VALUE, true, worker -> worker.read(part)));
+            tasks.add(new Task(own, KeyBound.BEST, true, worker -> worker.read(part)));
         }
     }
 
@@ -478,28 +475,11 @@ final class PieceScan {
         } else {
             tasks.sort(Comparator.comparingLong(task -> task.times().from()));
         }
-        tasks.sort(Comparator.comparingLong(Task::best));
+        tasks.sort(Comparator.comparing(Task::best, KeyBound.BEST_FIRST));
     }
 
-    /// For first rows by a field, the best key that some rows of a file may have. Tasks with good
-    /// keys come first, so that the others need not be decoded.
-    private long best(ParquetFooter footer, int from, int to) {
-        if (!(request.shape() instanceof PieceRequest.Shape.Top top)
-                || top.keys().isEmpty()
-                || top.keys()
-                        .getFirst()
-                        .value()
-                        .equals(new RowExpr.Stored(region.schema().timeIndex().id()))) {
-            return Long.MIN_VALUE;
-        }
-        var key = top.keys().getFirst();
-        long best = Long.MAX_VALUE;
-        for (int row = from; row < to; ) {
-            var group = RowGroup.of(footer, row, null);
-            best = Math.min(best, new ExprRanges(region.schema(), group).of(key.value()).best(key));
-            row = group.endRow();
-        }
-        return best;
+    private KeyBound best(ParquetFooter footer, int from, int to) {
+        return KeyBound.of(request.shape(), region.schema(), footer, from, to);
     }
 
     /// How many threads should call [#work].

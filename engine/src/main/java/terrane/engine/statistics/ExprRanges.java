@@ -4,8 +4,9 @@ import terrane.core.scan.RowExpr;
 import terrane.core.scan.RowExpr.Operation;
 import terrane.core.table.Column;
 import terrane.core.table.TableSchema;
+import terrane.core.tags.TestedTexts;
 
-import java.nio.charset.StandardCharsets;
+import java.util.function.Predicate;
 
 /// Finds the values that an expression may have in a row group.
 public record ExprRanges(TableSchema schema, RowGroup group) {
@@ -46,16 +47,21 @@ public record ExprRanges(TableSchema schema, RowGroup group) {
 
     private ValueRange of(RowExpr.TextTest test, Column column) {
         var texts = group.range(column);
-        boolean mayPass =
-                test.relation() != RowExpr.TextRelation.EQUAL
-                        || test.texts().size() > TEXTS_MAX
-                        || test.texts().stream()
-                                .anyMatch(text ->
-                                        group.mayHave(
-                                                column, text.getBytes(StandardCharsets.UTF_8)));
-        return texts.hasValues()
-                ? ValueRange.ofCondition(true, mayPass, texts.mayBeNull())
-                : ValueRange.NULL;
+        if (!texts.hasValues()) {
+            return ValueRange.NULL;
+        }
+        var bounds =
+                group.texts(column)
+                        .filter(_ -> column.semantic() == Column.Semantic.FIELD)
+                        .filter(_ -> test.texts().size() <= TEXTS_MAX);
+        Predicate<Boolean> mayGive =
+                result ->
+                        bounds.stream()
+                                .allMatch(each ->
+                                        each.mayHaveAny(
+                                                TestedTexts.of(
+                                                        test.relation(), test.texts(), result)));
+        return ValueRange.ofCondition(mayGive.test(false), mayGive.test(true), texts.mayBeNull());
     }
 
     private static ValueRange call(Operation operation, ValueRange a, ValueRange b) {

@@ -6,7 +6,7 @@ import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.engine.parquet.ParquetFooter;
 
-import java.util.Arrays;
+import java.util.Optional;
 
 /// One row group of a data file.
 public final class RowGroup {
@@ -67,17 +67,23 @@ public final class RowGroup {
                 : new ValueRange(stored.number(least), stored.number(most), hasNulls, false);
     }
 
-    /// Whether a field of texts may have this one.
-    public boolean mayHave(Column column, byte[] text) {
+    /// @return empty if the file does not know them, or has only nulls
+    public Optional<TextBounds> texts(Column column) {
         int index = footer.index(column.id());
-        if (index < 0
-                || column.semantic() != Column.Semantic.FIELD
-                || !footer.column(index).type().equals(column.type())) {
-            return true;
+        if (index < 0 || !footer.column(index).type().equals(column.type())) {
+            return Optional.empty();
         }
         var statistics = footer.statistics(index, number);
-        return statistics.least() == null
-                || (Arrays.compareUnsigned(statistics.least(), text) <= 0
-                        && Arrays.compareUnsigned(text, statistics.most()) <= 0);
+        byte[] least = statistics.least();
+        byte[] most = statistics.most();
+        return least == null || most == null
+                ? Optional.empty()
+                : Optional.of(new TextBounds(least, most, statistics.nullCount() > 0));
+    }
+
+    /// Whether a field of texts may have this one.
+    public boolean mayHave(Column column, byte[] text) {
+        return column.semantic() != Column.Semantic.FIELD
+                || texts(column).map(bounds -> bounds.mayHave(text)).orElse(true);
     }
 }

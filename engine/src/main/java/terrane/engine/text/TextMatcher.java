@@ -6,7 +6,7 @@ import terrane.core.rows.Dictionary;
 import terrane.core.scan.RowExpr;
 import terrane.core.scan.Words;
 import terrane.core.table.MetricTables;
-import terrane.core.tags.LikeRanges;
+import terrane.core.tags.TestedTexts;
 import terrane.core.tags.TextRanges;
 import terrane.engine.page.PlainTexts;
 
@@ -46,13 +46,14 @@ public final class TextMatcher {
     /// One search takes the place of all patterns that are a text or its beginning.
     private static TextFunction ofManyPatterns(List<String> patterns) {
         var ranges =
-                TextRanges.union(patterns.stream().filter(LikeRanges::isExact).map(LikeRanges::of));
+                TextRanges.union(
+                        patterns.stream().filter(TestedTexts::isExact).map(TestedTexts::ofPattern));
         var tests = new ArrayList<TextFunction>();
         if (ranges.count() > 0) {
             tests.add((bytes, from, to) -> ranges.contains(bytes, from, to) ? 1 : 0);
         }
         patterns.stream()
-                .filter(pattern -> !LikeRanges.isExact(pattern))
+                .filter(pattern -> !TestedTexts.isExact(pattern))
                 .map(pattern -> pattern.getBytes(StandardCharsets.UTF_8))
                 .forEach(pattern -> tests.add(of(RowExpr.TextRelation.LIKE, pattern)));
         return new AnyOf(tests, TextFilter.Probe.ofAny(tests));

@@ -1,6 +1,6 @@
 package terrane.query.sql.cut.text;
 
-import terrane.core.tags.LikeRanges;
+import terrane.core.tags.TestedTexts;
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -71,7 +71,7 @@ final class RegexPatterns {
         return search.isExact()
                 && !search.lowers()
                 && chars(search.patterns()) <= LISTED_CHARS_MAX
-                && search.patterns().stream().allMatch(LikeRanges::isExact);
+                && search.patterns().stream().allMatch(TestedTexts::isExact);
     }
 
     private Optional<TextSearch> search(boolean isWhole) {
