@@ -137,3 +137,32 @@ SELECT count(*) OVER (ORDER BY ts RANGE INTERVAL '200000 days' PRECEDING) FROM m
 
 SELECT count(*) FROM marks a CROSS JOIN marks b JOIN (SELECT s AS n FROM marks) USING (n);
 error: Ambiguous reference
+
+-- Numbers in quotes
+CREATE TABLE quoted (id BIGINT PRIMARY KEY, ts TIMESTAMP TIME INDEX, v DOUBLE, f FLOAT, n TINYINT, i INT, ok BOOLEAN);
+
+INSERT INTO quoted VALUES (7, 0, 0.1, 0.1, 1, 1, true), (-8, 86400000, 2, 16777216, 2, 2, false), (9, 172800000, NULL, NULL, NULL, NULL, NULL);
+
+SELECT max(v + 1), count(*) FROM quoted WHERE id IN ('007', '-8'::TEXT) AND v >= '0.1' AND ok = 't';
+methods: PUSHDOWN
+| 1.1 | 1 |
+
+SELECT id, f = '0.1', f = '16777217', n < '300', id BETWEEN '-8' AND '7.5', list_contains(['7', '9'], id) FROM quoted ORDER BY id;
+| -8 | false | true | true | true | false |
+| 7 | true | false | true | true | true |
+| 9 | NULL | NULL | NULL | false | true |
+
+SELECT v * '2', '-1.5' * v, id * '2', i + '2', ts + INTERVAL '1 day' * '1.5' FROM quoted WHERE id = '-8';
+| 4.0 | -3.0 | -16 | 4 | 1970-01-03T12:00:00Z |
+
+SELECT v * 'two' FROM quoted;
+error: TRN-007
+
+SELECT ts + make_interval(days => '2', mins => i, secs => 0.5), ts + make_interval(1, 1, 1), ts + make_interval() FROM quoted WHERE id = 7;
+| 1970-01-03T00:01:00.500Z | 1971-02-08T00:00:00Z | 1970-01-01T00:00:00Z |
+
+SELECT id FROM quoted WHERE ts > TIMESTAMPTZ '1970-01-03T00:00:00Z' - make_interval(hours => 23);
+| 9 |
+
+SELECT make_interval(minutes => 1);
+error: make_interval takes each of these at most once

@@ -5,6 +5,7 @@ import terrane.query.sql.analyze.SqlType;
 import terrane.query.sql.cut.relation.Trees;
 import terrane.query.sql.guard.FloatNegation;
 import terrane.query.sql.guard.HexOfFloats;
+import terrane.query.sql.rewrite.literal.IntervalOfParts;
 import terrane.query.sql.tree.Expr;
 
 import java.util.List;
@@ -84,6 +85,7 @@ final class FunctionTable {
                     new Row("current_localtimestamp:0", LocalTimes.nowAs("TIMESTAMP")),
                     new Row("current_time:0 get_current_time:0", LocalTimes.nowAs("TIMETZ")),
                     new Row("current_time:*", renamed("get_current_time")),
+                    new Row("make_interval:*", (call, _) -> Optional.of(IntervalOfParts.of(call))),
                     new Row("ago:1", new Template("now() - $1::INTERVAL")),
                     new Row("date_add:2", TimeArithmetic.function("+")),
                     new Row("date_sub:2", TimeArithmetic.function("-")),

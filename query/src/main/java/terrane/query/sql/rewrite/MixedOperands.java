@@ -4,6 +4,7 @@ import terrane.core.table.ColumnType;
 import terrane.query.sql.analyze.Site;
 import terrane.query.sql.analyze.SqlType;
 import terrane.query.sql.analyze.TypePart;
+import terrane.query.sql.rewrite.literal.QuotedLiterals;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.Expr.Kind;
 
@@ -11,6 +12,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -196,6 +198,10 @@ final class MixedOperands {
         }
         if (types.contains(SqlType.DATE) && TimeText.hasZone(value)) {
             TimeText.refuseAsInsertDoes(value, ColumnType.DATE);
+        }
+        var unquoted = isCompared ? QuotedLiterals.typed(value, types) : Optional.<Expr>empty();
+        if (unquoted.isPresent()) {
+            return unquoted.get();
         }
         boolean isText = site.type(value).equals(SqlType.TEXT);
         var decimal = types.stream().filter(SqlType::isDecimal).findFirst();

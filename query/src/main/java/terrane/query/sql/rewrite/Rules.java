@@ -12,6 +12,7 @@ import terrane.query.sql.guard.FilteredPivots;
 import terrane.query.sql.narrow.RowComparisons;
 import terrane.query.sql.range.RangeRewriter;
 import terrane.query.sql.range.RangeSource;
+import terrane.query.sql.rewrite.literal.QuotedLiterals;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.QueryNode;
 import terrane.query.sql.tree.RelationNode;
@@ -44,6 +45,7 @@ public final class Rules implements Rewriter {
     @Override
     public void expression(Expr expression, Site site) {
         MixedOperands.convert(expression, site);
+        QuotedLiterals.inArithmetic(expression, site);
         intervals.keepApart(expression, site);
         if (expression.isForm("OPERATOR_TRY")) {
             Casts.failQuietly(expression, site);
