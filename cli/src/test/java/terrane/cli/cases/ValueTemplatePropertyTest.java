@@ -8,6 +8,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// A statement that is sent again and again with other values has DuckDB's answer each time.
 @ExtendWith(CaseCluster.Shared.class)
@@ -72,6 +74,41 @@ class ValueTemplatePropertyTest {
                 var _ = session.checkAgainstDuckDb(sql, dice);
             }
             assertThat(session.rowsSent(sql)).as(sql).isNotNegative();
+        }
+    }
+
+    /// The cut hashes those of a field, so it must see each statement's own.
+    @Test
+    void longListsOfNumbersFindTheirRows() throws Exception {
+        session.execute(
+                """
+                CREATE TABLE e (id INT PRIMARY KEY, ts TIMESTAMP TIME INDEX, n BIGINT);
+                INSERT INTO e SELECT i, i, if(i % 9 = 0, NULL, i - 50) FROM range(400) r(i)
+                """);
+        var shapes =
+                List.of(
+                        "sum(id + 1) FROM e WHERE n IN (%s)",
+                        "sum(id + 1) FROM e WHERE n NOT IN (%s)",
+                        "sum(n + 1) FROM e WHERE id IN (%s)",
+                        "id + 1 FROM e WHERE n IN (%s) AND sin(id)::TEXT LIKE '0%%'",
+                        "n IN (-7, %s) AS k, count(*) FROM e GROUP BY k");
+        for (String shape : shapes) {
+            for (int round = 0; round < 3; round++) {
+                String numbers =
+                        Stream.generate(() -> Integer.toString(dice.below(300)))
+                                .limit(70)
+                                .collect(Collectors.joining(", "));
+                String sql = "SELECT " + shape.formatted(numbers);
+
+                assertThat(session.runOnce(sql).rows())
+                        .as("%s with %s", sql, dice)
+                        .isNotEmpty()
+                        .containsExactlyInAnyOrderElementsOf(
+                                session.runOnce("SET direct_scan = false; " + sql).rows());
+                if (shape.startsWith("sum(id")) {
+                    assertThat(session.rowsSent(sql)).as(sql).isOne();
+                }
+            }
         }
     }
 }

@@ -122,6 +122,7 @@ public record CutSelect(
                         .map(Piece::request)
                         .anyMatch(request ->
                                 request.hasSketches()
+                                        || request.lookupSizes().findAny().isPresent()
                                         || request.hasWindowPercentiles()
                                         || request.hasMathCalls()
                                         || request.hasDraws());

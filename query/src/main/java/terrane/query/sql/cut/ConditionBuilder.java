@@ -10,6 +10,7 @@ import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.query.plan.OtherQueryException;
 import terrane.query.sql.analyze.SqlType;
+import terrane.query.sql.cut.math.NumberLists;
 import terrane.query.sql.cut.relation.CutScope;
 import terrane.query.sql.cut.relation.FlatRelation;
 import terrane.query.sql.cut.relation.LabelReads;
@@ -29,9 +30,6 @@ import java.util.stream.Stream;
 
 /// The part of a [RowExprBuilder] for comparisons, tests of texts, and logic.
 final class ConditionBuilder {
-    /// The scan compares a number with one after the other.
-    private static final int CHOICES_MAX = 64;
-
     private static final Set<String> LIST_SEARCHES =
             Set.of("contains", "list_contains", "list_has", "array_contains", "array_has");
 
@@ -161,7 +159,7 @@ final class ConditionBuilder {
         boolean isEqual = relationTo == TextRelation.EQUAL;
         unless(
                 (isEqual || relationTo == TextRelation.LIKE)
-                        && others.size() <= CHOICES_MAX
+                        && others.size() <= TextOperand.PATTERNS_MAX
                         && others.stream().allMatch(TextSearch::isAscii),
                 "the scan matches a text in lower case only with patterns in ASCII");
         var patterns = isEqual ? others.stream().map(TextSearch::escape).toList() : others;
@@ -274,7 +272,12 @@ final class ConditionBuilder {
         if (column.isPresent()) {
             return test(column.get(), TextRelation.EQUAL, choices);
         }
-        unless(choices.size() <= CHOICES_MAX, "IN has too many numbers");
+        if (choices.size() > NumberLists.TRIED_MAX) {
+            return relation.stored(value)
+                    .filter(_ -> scope.ability().has(ScanAbility.TEXTS))
+                    .flatMap(field -> NumberLists.in(field, choices))
+                    .orElseThrow(() -> new OtherQueryException("IN has too many numbers"));
+        }
         var type = common(Stream.concat(Stream.of(value), choices.stream()).toList());
         var own = values.build(value, type);
         return join(

@@ -1,7 +1,9 @@
 package terrane.query.sql.template;
 
+import terrane.core.table.Column;
 import terrane.core.table.ColumnType;
 import terrane.query.sql.analyze.TableReference;
+import terrane.query.sql.cut.math.NumberLists;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.QueryNode;
 import terrane.query.sql.tree.RelationNode;
@@ -108,8 +110,16 @@ public final class ValueConditions {
             note(
                     choices,
                     each -> each.withoutCastToText().text(),
-                    origin(from, path, ColumnType.STRING::equals));
-            note(choices, Expr::digits, origin(from, path, ColumnType::isInteger));
+                    origin(from, path, column -> column.type().equals(ColumnType.STRING)));
+            note(
+                    choices,
+                    Expr::digits,
+                    origin(
+                            from,
+                            path,
+                            column ->
+                                    column.type().isInteger()
+                                            && !NumberLists.areHashed(column, choices.size())));
         }
     }
 
@@ -121,7 +131,7 @@ public final class ValueConditions {
         }
     }
 
-    private Origin origin(RelationNode from, List<String> path, Predicate<ColumnType> isOfKind) {
+    private Origin origin(RelationNode from, List<String> path, Predicate<Column> isOfKind) {
         if (path.size() > 2) {
             return Origin.OTHER;
         }
@@ -133,7 +143,7 @@ public final class ValueConditions {
                         .map(each -> origin(each, path.getLast(), isOfKind)));
     }
 
-    private Origin origin(RelationNode leaf, String name, Predicate<ColumnType> isOfKind) {
+    private Origin origin(RelationNode leaf, String name, Predicate<Column> isOfKind) {
         if (!leaf.columnNames().isEmpty()) {
             return Origin.OTHER;
         }
@@ -152,11 +162,10 @@ public final class ValueConditions {
         return Origin.of(
                 table.schema().columns().stream()
                         .filter(column -> column.name().equalsIgnoreCase(name))
-                        .map(column ->
-                                isOfKind.test(column.type()) ? Origin.STORED : Origin.OTHER));
+                        .map(column -> isOfKind.test(column) ? Origin.STORED : Origin.OTHER));
     }
 
-    private Origin origin(Expr item, QueryNode query, String name, Predicate<ColumnType> isOfKind) {
+    private Origin origin(Expr item, QueryNode query, String name, Predicate<Column> isOfKind) {
         if (item.isPlainStar() && item.starExclusions().isEmpty()) {
             var path =
                     item.starRelation().isEmpty()

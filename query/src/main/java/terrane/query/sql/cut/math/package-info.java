@@ -1,4 +1,5 @@
-/// Logarithms, powers and trigonometry as expressions of a scan, computed as DuckDB computes them.
+/// Logarithms, powers, trigonometry and long lists of numbers as expressions of a scan, computed as
+/// DuckDB computes them.
 @NullMarked
 package terrane.query.sql.cut.math;
 
