@@ -9,6 +9,7 @@ import terrane.query.sql.tree.Expr;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedSet;
 import java.util.TreeSet;
 
 /// Tests whether a field is one of many integers, by their hashes. No two integers have the same.
@@ -42,7 +43,7 @@ public final class NumberLists {
     }
 
     /// The bounds let the scan skip blocks and row groups.
-    private static RowExpr in(RowExpr value, TreeSet<Long> numbers) {
+    private static RowExpr in(RowExpr value, SortedSet<Long> numbers) {
         var hashes = numbers.stream().map(each -> RowExpr.Lookup.hash(0, false, each)).toList();
         var found =
                 new RowExpr.Lookup(
