@@ -122,7 +122,7 @@ public final class ComputedResult implements AutoCloseable {
             throw TerraneException.rejected(
                     ErrorCode.TOO_LARGE,
                     "the name of a column or of a field of a struct is too long; give it a shorter"
-                        + " one: max_bytes=%d",
+                            + " one: max_bytes=%d",
                     NAME_BYTES_MAX);
         }
     }
