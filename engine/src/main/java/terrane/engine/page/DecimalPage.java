@@ -14,9 +14,14 @@ final class DecimalPage extends RealPage {
     private final DigitFinder.Scale scale;
     private final long[] bounds;
 
-    private DecimalPage(long @Nullable [] validity, IntegerPage digits, DigitFinder.Scale scale) {
-        super(digits.firstRow, digits.endRow, validity);
-        this.digits = digits;
+    DecimalPage(
+            int firstRow,
+            int endRow,
+            long @Nullable [] validity,
+            Distances integers,
+            DigitFinder.Scale scale) {
+        super(firstRow, endRow, validity);
+        this.digits = new IntegerPage(firstRow, endRow, null, integers);
         this.scale = scale;
         this.bounds = new long[digits.bounds().length];
         Arrays.setAll(bounds, i -> keyOf(digits.bounds()[i]));
@@ -29,10 +34,12 @@ final class DecimalPage extends RealPage {
         var finder = new DigitFinder(values, endRow - firstRow, room);
         return finder.find(false)
                 .or(() -> finder.find(true))
-                .map(scale ->
-                        new DecimalPage(
-                                validity, new IntegerPage(firstRow, endRow, null, room), scale))
+                .map(scale -> new DecimalPage(firstRow, endRow, validity, room, scale))
                 .filter(DecimalPage::hasFewDigits);
+    }
+
+    DigitFinder.Scale scale() {
+        return scale;
     }
 
     private boolean hasFewDigits() {

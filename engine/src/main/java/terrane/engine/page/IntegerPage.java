@@ -76,6 +76,24 @@ public final class IntegerPage extends ValuePage {
         addUp();
     }
 
+    /// Of rows without a null.
+    IntegerPage(int firstRow, SmallIntegers integers) {
+        int rows = integers.distances().length;
+        super(firstRow, firstRow + rows, null);
+        this.bounds = new long[2 * Math.ceilDiv(rows, BOUND_ROWS)];
+        for (int i = 0; i < bounds.length; i += 2) {
+            int from = i / 2 * BOUND_ROWS;
+            integers.findBounds(from, Math.min(rows, from + BOUND_ROWS), bounds, i);
+        }
+        this.base = integers.base();
+        this.bytes = integers.distances();
+        this.shorts = new short[0];
+        this.ints = new int[0];
+        this.longs = new long[0];
+        this.sumsOfBytes = new int[rows / SUM_ROWS + 1];
+        addUp();
+    }
+
     private static void narrow(int[] values, int shift, byte[] into) {
         for (int i = 0; i < into.length; i++) {
             into[i] = (byte) (values[i] + shift);
@@ -94,9 +112,17 @@ public final class IntegerPage extends ValuePage {
         }
     }
 
+    /// As [#sumOfBytes], but the lanes are added only once for each sum.
     private void addUp() {
+        int sum = 0;
         for (int i = 1; i < sumsOfBytes.length; i++) {
-            sumsOfBytes[i] = sumsOfBytes[i - 1] + sumOfBytes((i - 1) * SUM_ROWS, i * SUM_ROWS);
+            long lanes = 0;
+            for (int at = 0; at < SUM_ROWS; at += Long.BYTES) {
+                long word = (long) WORD.get(bytes, (i - 1) * SUM_ROWS + at) ^ SIGNS;
+                lanes += (word & EVEN_BYTES) + ((word >>> 8) & EVEN_BYTES);
+            }
+            sum += (int) ((lanes * LANES) >>> 48) + Byte.MIN_VALUE * SUM_ROWS;
+            sumsOfBytes[i] = sum;
         }
     }
 

@@ -41,7 +41,12 @@ public abstract sealed class ValuePage implements ScanCache.Entry
                 : new IntegerPage(firstRow, endRow, validity, values);
     }
 
-    /// As the other, for floating-point numbers.
+    /// Of at least one row, and without a null.
+    public static IntegerPage of(int firstRow, SmallIntegers integers) {
+        return new IntegerPage(firstRow, integers);
+    }
+
+    /// As for integers.
     public static RealPage of(
             int firstRow, int endRow, long @Nullable [] validity, double[] values) {
         double[] filled = validity == null ? values : filled(values, validity, endRow - firstRow);

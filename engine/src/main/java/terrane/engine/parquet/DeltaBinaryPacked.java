@@ -13,6 +13,11 @@ final class DeltaBinaryPacked {
     /// From any bit of a byte on, eight bytes hold a whole number of at most so many bits.
     private static final int NARROW_BITS_MAX = 56;
 
+    /// In each byte of a word: the lowest bit, and all bits but the highest.
+    private static final long ONES = 0x0101_0101_0101_0101L;
+
+    private static final long LOW_BITS = Byte.MAX_VALUE * ONES;
+
     /// The differences of a page. Whole arrays at a time, because only long loops are vectorized.
     private final long[] deltas = new long[PageLayout.PAGE_ROWS_MAX + BLOCK];
 
@@ -173,6 +178,54 @@ final class DeltaBinaryPacked {
                 value += least + PageBuffer.getLong(bytes, at + i * Long.BYTES);
                 values[from + i] = value;
             }
+        }
+    }
+
+    /// As [#decode], for [terrane.engine.page.SmallIntegers]. Their distances from the base are
+    /// computed modulo 128, eight at a time.
+    ///
+    /// @return false if the differences are too wide for such integers
+    static boolean decodeSmall(byte[] bytes, int from, long base, byte[] distances, int count) {
+        long[] first = new long[1];
+        var in = new ThriftReader(bytes, decodeFirst(bytes, from, first, count));
+        distances[0] = (byte) ((first[0] - base) & Byte.MAX_VALUE);
+        for (int block = 1; block < count; block += BLOCK) {
+            long leasts = (in.i64() & Byte.MAX_VALUE) * ONES;
+            int widths = in.position();
+            int at = widths + PARTS;
+            for (int part = 0; part < PARTS && block + part * PART < count; part++) {
+                int width = bytes[widths + part];
+                if (width < 0 || width > Byte.SIZE) {
+                    return false;
+                }
+                unpackSmall(bytes, at, width, leasts, distances, block + part * PART);
+                at += PART / Byte.SIZE * width;
+            }
+            in.advance(at - widths);
+        }
+        return true;
+    }
+
+    /// Moves eight differences into a byte each by halving them three times, and adds them up in
+    /// three more steps. [Long#expand] would do the first, but is slow on many processors.
+    private static void unpackSmall(
+            byte[] bytes, int at, int width, long leasts, byte[] distances, int from) {
+        long four = (1L << 4 * width) - 1;
+        long two = ((1L << 2 * width) - 1) * 0x0000_0001_0000_0001L;
+        long one = ((1L << width) - 1 & Byte.MAX_VALUE) * 0x0001_0001_0001_0001L;
+        long before = distances[from - 1];
+        for (int i = 0; i < PART / Byte.SIZE; i++) {
+            long word = PageBuffer.getLong(bytes, at + i * width);
+            word = (word & four) | (word >>> 4 * width & four) << 32;
+            word = (word & two) | (word >>> 2 * width & two) << 16;
+            word = (word & one) | (word >>> width & one) << 8;
+            word = (word + leasts) & LOW_BITS;
+            word = (word + (word << 8)) & LOW_BITS;
+            word = (word + (word << 16)) & LOW_BITS;
+            word = (word + (word << 32)) & LOW_BITS;
+            word = (word + before * ONES) & LOW_BITS;
+            before = word >>> 56;
+            PageBuffer.putLong(distances, from + i * Byte.SIZE, word);
         }
     }
 }
