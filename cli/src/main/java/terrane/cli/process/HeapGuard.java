@@ -1,5 +1,6 @@
 package terrane.cli.process;
 
+import terrane.core.memory.HeapBorrower;
 import terrane.core.memory.HeapPressure;
 import terrane.core.memory.ReadGate;
 import terrane.core.time.Clock;
@@ -12,14 +13,20 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongSupplier;
 
 /// Ends reads before they exhaust the heap. Each use of memory has a limit, but together these are
-/// more than a heap, and some count their bytes only roughly.
+/// more than a heap, and some count their bytes only roughly. While the heap has much room, it
+/// lends some to a cache.
 public final class HeapGuard implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(HeapGuard.class.getName());
 
     /// For ended reads to give their memory back. Until then no more reads are admitted.
     private static final Duration ENDING_TIMEOUT = Duration.ofMillis(500);
 
+    /// After a loan had to be taken back. Each one leaves its size as garbage among the old
+    /// objects.
+    private static final Duration LOAN_DELAY = Duration.ofMinutes(1);
+
     private final JavaHeap heap;
+    private final HeapBorrower borrower;
     private final LongSupplier clearCaches;
     private final Clock clock;
     private final List<ReadGate> gates = new CopyOnWriteArrayList<>();
@@ -31,13 +38,16 @@ public final class HeapGuard implements AutoCloseable {
     private long liveBytes;
 
     private long changedNanos;
+    private long nextLoanNanos;
 
     /// @param clearCaches returns about how many bytes it has freed
-    public HeapGuard(JavaHeap heap, LongSupplier clearCaches, Clock clock) {
+    public HeapGuard(JavaHeap heap, HeapBorrower borrower, LongSupplier clearCaches, Clock clock) {
         this.heap = heap;
+        this.borrower = borrower;
         this.clearCaches = clearCaches;
         this.clock = clock;
         this.changedNanos = clock.nanos();
+        this.nextLoanNanos = changedNanos;
     }
 
     /// Watches until it is closed.
@@ -66,6 +76,7 @@ public final class HeapGuard implements AutoCloseable {
         var pressure = new HeapPressure(heap.maxBytes(), running);
         long used = heap.oldBytes();
         liveBytes = Math.min(liveBytes, used);
+        lend(pressure, used);
         var interval = pressure.checkInterval(used);
         if (used > pressure.alarmBytes(liveBytes) && running > 0) {
             makeRoom(pressure);
@@ -79,6 +90,15 @@ public final class HeapGuard implements AutoCloseable {
             return Collections.min(List.of(interval, widening));
         }
         return interval;
+    }
+
+    private void lend(HeapPressure pressure, long usedBytes) {
+        long borrowed = borrower.borrowedBytes();
+        long loan = clock.passed(nextLoanNanos) ? pressure.loanBytes(usedBytes, borrowed) : 0;
+        if (loan < borrowed) {
+            nextLoanNanos = clock.nanos() + LOAN_DELAY.toNanos();
+        }
+        borrower.limitLoan(loan);
     }
 
     private boolean hasWaited(Duration time) {

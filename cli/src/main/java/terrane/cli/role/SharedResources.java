@@ -50,6 +50,7 @@ public record SharedResources(
         var heapGuard =
                 new HeapGuard(
                         JavaHeap.ofThisProcess(),
+                        FileCaches.ofThisProcess().pages(),
                         () -> FileCaches.ofThisProcess().clearPages(),
                         clock);
         heapGuard.start();

@@ -2,20 +2,81 @@ package terrane.cli.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import terrane.core.memory.HeapBorrower;
 import terrane.core.memory.ReadGate;
-import terrane.core.time.SystemClock;
+import terrane.core.time.Clock;
 
 import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Future;
+import java.util.concurrent.locks.Condition;
 
 class HeapGuardTest {
     private final ReadGate gate = new ReadGate("datanode", Duration.ZERO);
     private final FakeHeap heap = new FakeHeap();
+    private final FakeCache cache = new FakeCache();
+    private final HandClock clock = new HandClock();
     private final HeapGuard guard =
-            new HeapGuard(heap, () -> heap.cached * heap.unit, new SystemClock());
+            new HeapGuard(heap, cache, () -> heap.cached * heap.unit, clock);
+
+    /// Takes all that it is offered. What it gives up becomes garbage.
+    private final class FakeCache implements HeapBorrower {
+        private long borrowed;
+
+        @Override
+        public long borrowedBytes() {
+            return borrowed * heap.unit;
+        }
+
+        @Override
+        public void limitLoan(long bytes) {
+            long more = bytes / heap.unit - borrowed;
+            borrowed += more;
+            heap.live += more;
+            heap.garbage += Math.max(0, -more);
+        }
+    }
+
+    /// Stands still, but for the time that a test sleeps.
+    private static final class HandClock implements Clock {
+        private long nanos;
+
+        @Override
+        public long nanos() {
+            return nanos;
+        }
+
+        @Override
+        public Instant now() {
+            return Instant.EPOCH.plusNanos(nanos);
+        }
+
+        @Override
+        public void sleep(Duration duration) {
+            nanos += duration.toNanos();
+        }
+
+        @Override
+        public boolean await(Condition condition, Duration duration) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public <T> @Nullable T poll(BlockingQueue<T> queue, Duration duration) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public <T> T get(Future<T> future, Duration duration) {
+            throw new UnsupportedOperationException();
+        }
+    }
 
     private static final class FakeHeap implements JavaHeap {
         private long unit = 8 << 20;
@@ -90,6 +151,49 @@ class HeapGuardTest {
         var _ = guard.check();
 
         assertThat(gate.counts().running()).isEqualTo(left);
+    }
+
+    private long borrowedAfterCheck() {
+        var _ = guard.check();
+        return cache.borrowed;
+    }
+
+    @Test
+    void aCacheBorrowsUntilFiveEighthsAreUsedAndRepaysBeyondThreeQuarters() {
+        heap.live = 200;
+        assertThat(borrowedAfterCheck()).isEqualTo(425);
+
+        heap.live += 125;
+        assertThat(borrowedAfterCheck()).isEqualTo(425);
+
+        heap.live += 1;
+        assertThat(borrowedAfterCheck()).isZero();
+    }
+
+    @Test
+    void noReadEndsBecauseOfALoan() {
+        heap.live = 200;
+        assertThat(borrowedAfterCheck()).isPositive();
+        begin(40);
+        heap.live += 330;
+
+        assertThat(borrowedAfterCheck()).isZero();
+        assertThat(heap.collections).isOne();
+        assertThat(gate.counts().running()).isEqualTo(40);
+    }
+
+    @Test
+    void aLoanThatWasTakenBackIsRenewedOnlyAfterAMinute() {
+        assertThat(borrowedAfterCheck()).isPositive();
+        heap.garbage = 200;
+        assertThat(borrowedAfterCheck()).isZero();
+        heap.collect();
+
+        clock.sleep(Duration.ofSeconds(59));
+        assertThat(borrowedAfterCheck()).isZero();
+
+        clock.sleep(Duration.ofSeconds(2));
+        assertThat(borrowedAfterCheck()).isPositive();
     }
 
     private void begin(int reads) {

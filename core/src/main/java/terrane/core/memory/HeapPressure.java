@@ -55,6 +55,15 @@ public record HeapPressure(long heapBytes, int allReads) {
         return isTight(liveBytes) && reads > FEW_READS ? Math.ceilDiv(reads, 2) : reads;
     }
 
+    /// How much a [HeapBorrower] may hold in all. It loses that before the earliest alarm.
+    ///
+    /// @param usedBytes garbage and `borrowedBytes` included
+    public long loanBytes(long usedBytes, long borrowedBytes) {
+        return usedBytes > heapBytes - heapBytes / 4
+                ? 0
+                : borrowedBytes + Math.max(0, heapBytes / 8 * 5 - usedBytes);
+    }
+
     /// How long the heap need not be looked at.
     public Duration checkInterval(long usedBytes) {
         return Duration.ofMillis(

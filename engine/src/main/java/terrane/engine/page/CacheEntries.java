@@ -2,6 +2,7 @@ package terrane.engine.page;
 
 import org.jspecify.annotations.Nullable;
 
+import java.lang.ref.SoftReference;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.TreeSet;
@@ -9,11 +10,12 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /// The entries of a [ScanCache]. Forgets what was not used for the longest time, with one
 /// exception. A repeated scan of more than fits would then lose each page just before it needs it.
-/// So a page that was forgotten, and comes back later than all others have, only passes through a
-/// small part of the cache, and the rest stays. A *filter* spares the work of a much larger entry,
-/// and so ages more slowly.
+/// So a page that was forgotten, and comes back later than all others have, replaces none of them.
+/// It gets *borrowed* room, or else only passes through a small part of the cache. A *filter*
+/// spares the work of a much larger entry, and so ages more slowly.
 ///
-/// Any thread may call [#find] at any time. All other calls must not overlap.
+/// Any thread may call [#find], [#borrowedBytes] and [#setLoan] at any time. All other calls must
+/// not overlap.
 final class CacheEntries {
     /// The part of the cache that passing entries may take from the others.
     private static final int PASSING_PART = 16;
@@ -35,7 +37,17 @@ final class CacheEntries {
     private final Queue kept = new Queue(1);
     private final Queue passing = new Queue(1);
     private final Queue filters = new Queue(FILTER_WORTH);
+    private final Queue borrowed = new Queue(1);
     private final ForgottenKeys forgotten;
+    private volatile long loanBytes;
+
+    /// A borrowed entry. The collector takes it if the heap fills faster than the loan is repaid.
+    private record Reclaimable(SoftReference<ScanCache.Entry> entry) implements ScanCache.Entry {
+        @Override
+        public long sizeBytes() {
+            return 0;
+        }
+    }
 
     /// Only a new or refused entry advances it, so that threads which find their entries write
     /// nothing that they share. All uses between two of these are equally old.
@@ -72,7 +84,7 @@ final class CacheEntries {
                                 .thenComparingLong(held -> held.added));
 
         private final int worth;
-        long sizeBytes;
+        volatile long sizeBytes;
 
         Queue(int worth) {
             this.worth = worth;
@@ -101,12 +113,12 @@ final class CacheEntries {
 
         void add(Held held) {
             sorted.add(held);
-            sizeBytes += held.sizeBytes;
+            sizeBytes = sizeBytes + held.sizeBytes;
         }
 
         void remove(Held held) {
             sorted.remove(held);
-            sizeBytes -= held.sizeBytes;
+            sizeBytes = sizeBytes - held.sizeBytes;
         }
     }
 
@@ -119,6 +131,21 @@ final class CacheEntries {
         return kept.sizeBytes + passing.sizeBytes + filters.sizeBytes;
     }
 
+    long borrowedBytes() {
+        return borrowed.sizeBytes;
+    }
+
+    void setLoan(long bytes) {
+        loanBytes = bytes;
+    }
+
+    /// Forgets the borrowed entries that the loan no longer covers.
+    void repay() {
+        while (borrowed.sizeBytes > loanBytes) {
+            forgetOldest(borrowed);
+        }
+    }
+
     ScanCache.@Nullable Entry find(ScanCache.Key key) {
         var held = entries.get(key);
         if (held == null) {
@@ -128,7 +155,7 @@ final class CacheEntries {
         if (held.lastUse < now) {
             held.lastUse = now;
         }
-        return held.entry;
+        return held.entry instanceof Reclaimable(var entry) ? entry.get() : held.entry;
     }
 
     /// The entry stays at least until the next one comes, however large it is.
@@ -136,16 +163,32 @@ final class CacheEntries {
         var replaced = entries.get(key);
         if (replaced != null) {
             replaced.queue.remove(replaced);
-            add(replaced.queue, key, entry, sizeBytes);
-            return;
         }
-        boolean isFull = sizeBytes() + sizeBytes > bytesMax;
-        add(isFull && comesBackLate(key) ? passing : kept, key, entry, sizeBytes);
+        if (replaced != null && replaced.queue != borrowed) {
+            add(replaced.queue, key, entry, sizeBytes);
+        } else if (sizeBytes() + sizeBytes <= bytesMax || !comesBackLate(key)) {
+            add(kept, key, entry, sizeBytes);
+        } else if (makeRoomInLoan(key, sizeBytes)) {
+            hold(borrowed, key, new Reclaimable(new SoftReference<>(entry)), sizeBytes);
+        } else {
+            add(passing, key, entry, sizeBytes);
+        }
+    }
+
+    /// Forgets only borrowed entries that have not been used since this one last was.
+    private boolean makeRoomInLoan(ScanCache.Key key, long sizeBytes) {
+        long lastUse = forgotten.lastUse(key);
+        long loan = loanBytes;
+        while (borrowed.sizeBytes + sizeBytes > loan && borrowed.oldestUse() < lastUse) {
+            forgetOldest(borrowed);
+        }
+        return borrowed.sizeBytes + sizeBytes <= loan;
     }
 
     /// See [ScanCache#putPassing].
     void putPassing(ScanCache.Key key, ScanCache.Entry entry, long sizeBytes) {
         if (sizeBytes <= bytesMax / PASSING_PART && find(key) == null) {
+            remove(key); // the place of an entry that the collector has taken
             add(passing, key, entry, sizeBytes);
         }
     }
@@ -182,14 +225,18 @@ final class CacheEntries {
     }
 
     void putFilter(ScanCache.Key key, ScanCache.Entry entry, long sizeBytes) {
-        var replaced = entries.remove(key);
-        if (replaced != null) {
-            replaced.queue.remove(replaced);
-        }
+        remove(key);
         while (filters.sizeBytes > 0 && filters.sizeBytes + sizeBytes > filterBytesMax()) {
             forgetOldest(filters);
         }
         add(filters, key, entry, sizeBytes);
+    }
+
+    private void remove(ScanCache.Key key) {
+        var held = entries.remove(key);
+        if (held != null) {
+            held.queue.remove(held);
+        }
     }
 
     private long filterBytesMax() {
@@ -200,6 +247,10 @@ final class CacheEntries {
         while (sizeBytes() > 0 && sizeBytes() + sizeBytes > bytesMax) {
             forgetOldest(passing.sizeBytes > bytesMax / PASSING_PART ? passing : older());
         }
+        hold(queue, key, entry, sizeBytes);
+    }
+
+    private void hold(Queue queue, ScanCache.Key key, ScanCache.Entry entry, long sizeBytes) {
         var held = new Held(key, entry, sizeBytes, queue, tick());
         queue.add(held);
         entries.put(key, held);

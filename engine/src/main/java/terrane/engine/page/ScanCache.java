@@ -2,15 +2,20 @@ package terrane.engine.page;
 
 import org.jspecify.annotations.Nullable;
 
+import terrane.core.memory.HeapBorrower;
+
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
 /// Remembers what queries have learned of data that never changes: mostly decoded pages, because
 /// unpacking one takes longer than all the rest of a small query. [CacheEntries] decides what is
 /// forgotten. Safe for many threads; [#find] takes no lock, because scans call it for each page.
-public final class ScanCache {
+public final class ScanCache implements HeapBorrower {
     /// Of a key and its places in the map and in a queue.
     private static final int OVERHEAD_BYTES = 220;
+
+    /// How many times its size it borrows at most. [ForgottenKeys] remembers few more pages.
+    private static final int LOAN_FACTOR = 3;
 
     private final long bytesMax;
     private final ReentrantLock lock = new ReentrantLock();
@@ -32,6 +37,27 @@ public final class ScanCache {
 
     public long bytesMax() {
         return bytesMax;
+    }
+
+    @Override
+    public long borrowedBytes() {
+        return entries.borrowedBytes();
+    }
+
+    /// Only pages that a repeated scan would decode again and again take the loan. No other method
+    /// counts them.
+    @Override
+    public void limitLoan(long bytes) {
+        var current = entries;
+        current.setLoan(Math.min(bytes, LOAN_FACTOR * bytesMax));
+        if (current.borrowedBytes() > bytes) {
+            lock.lock();
+            try {
+                current.repay();
+            } finally {
+                lock.unlock();
+            }
+        }
     }
 
     public @Nullable Entry find(Key key) {

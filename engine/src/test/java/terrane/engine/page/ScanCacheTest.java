@@ -3,7 +3,10 @@ package terrane.engine.page;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -39,6 +42,74 @@ class ScanCacheTest {
         for (int i = 0; i < 10; i++) {
             assertThat(scan("a", 150)).isBetween(50, 60);
         }
+    }
+
+    @Test
+    void onlyARepeatedScanOfMoreThanFitsBorrows() {
+        cache.limitLoan(1_000 * PAGE_BYTES);
+        scan("once", 300);
+        scan("small", 90);
+        scan("small", 90);
+        assertThat(cache.borrowedBytes()).isZero();
+
+        scan("large", 350);
+        scan("large", 350);
+
+        assertThat(scan("large", 350)).isZero();
+        assertThat(cache.borrowedBytes()).isBetween(250 * PAGE_BYTES, 251 * PAGE_BYTES);
+        assertThat(cache.sizeBytes()).isLessThanOrEqualTo(cache.bytesMax());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"101, 100", "1000, 302"})
+    void aScanOfMoreThanTheLoanFindsMostOfIt(int loanPages, int borrowedPages) {
+        cache.limitLoan(loanPages * PAGE_BYTES);
+        scan("a", 600);
+        scan("a", 600);
+        for (int i = 0; i < 5; i++) {
+            assertThat(scan("a", 600)).isBetween(500 - borrowedPages, 510 - borrowedPages);
+            assertThat(cache.borrowedBytes() / PAGE_BYTES).isEqualTo(borrowedPages);
+        }
+    }
+
+    @Test
+    void theLoanGoesToTheScanThatIsRepeatedNow() {
+        cache.limitLoan(201 * PAGE_BYTES);
+        for (String file : List.of("a", "b", "a")) {
+            scan(file, 280);
+            scan(file, 280);
+            scan(file, 280);
+            assertThat(scan(file, 280)).as(file).isZero();
+        }
+    }
+
+    @Test
+    void aSmallerLoanIsRepaidAtOnce() {
+        cache.limitLoan(300 * PAGE_BYTES);
+        scan("a", 300);
+        scan("a", 300);
+
+        cache.limitLoan(0);
+
+        assertThat(cache.borrowedBytes()).isZero();
+        assertThat(IntStream.range(0, 300).filter(i -> cache.find(key("a", i)) != null))
+                .hasSize(100);
+        scan("a", 300);
+        assertThat(cache.borrowedBytes()).isZero();
+    }
+
+    @Test
+    void aBorrowedEntryThatIsPutAgainCountsOnce() {
+        cache.limitLoan(300 * PAGE_BYTES);
+        scan("a", 150);
+        scan("a", 150);
+        long before = cache.borrowedBytes();
+        var changed = new Page(2 * PAGE_BYTES);
+
+        cache.put(key("a", 0), changed);
+
+        assertThat(cache.find(key("a", 0))).isSameAs(changed);
+        assertThat(cache.borrowedBytes()).isEqualTo(before + PAGE_BYTES);
     }
 
     @Test
