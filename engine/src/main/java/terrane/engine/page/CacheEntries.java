@@ -113,12 +113,17 @@ final class CacheEntries {
 
         void add(Held held) {
             sorted.add(held);
-            sizeBytes = sizeBytes + held.sizeBytes;
+            resize(held.sizeBytes);
         }
 
         void remove(Held held) {
             sorted.remove(held);
-            sizeBytes = sizeBytes - held.sizeBytes;
+            resize(-held.sizeBytes);
+        }
+
+        @SuppressWarnings("NonAtomicVolatileUpdate") // other threads only read it
+        private void resize(long bytes) {
+            sizeBytes += bytes;
         }
     }
 

@@ -210,15 +210,15 @@ final class DeltaBinaryPacked {
     /// three more steps. [Long#expand] would do the first, but is slow on many processors.
     private static void unpackSmall(
             byte[] bytes, int at, int width, long leasts, byte[] distances, int from) {
-        long four = (1L << 4 * width) - 1;
-        long two = ((1L << 2 * width) - 1) * 0x0000_0001_0000_0001L;
-        long one = ((1L << width) - 1 & Byte.MAX_VALUE) * 0x0001_0001_0001_0001L;
+        long four = (1L << (4 * width)) - 1;
+        long two = ((1L << (2 * width)) - 1) * 0x0000_0001_0000_0001L;
+        long one = (((1L << width) - 1) & Byte.MAX_VALUE) * 0x0001_0001_0001_0001L;
         long before = distances[from - 1];
         for (int i = 0; i < PART / Byte.SIZE; i++) {
             long word = PageBuffer.getLong(bytes, at + i * width);
-            word = (word & four) | (word >>> 4 * width & four) << 32;
-            word = (word & two) | (word >>> 2 * width & two) << 16;
-            word = (word & one) | (word >>> width & one) << 8;
+            word = (word & four) | (((word >>> (4 * width)) & four) << 32);
+            word = (word & two) | (((word >>> (2 * width)) & two) << 16);
+            word = (word & one) | (((word >>> width) & one) << 8);
             word = (word + leasts) & LOW_BITS;
             word = (word + (word << 8)) & LOW_BITS;
             word = (word + (word << 16)) & LOW_BITS;
