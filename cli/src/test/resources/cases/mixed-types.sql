@@ -166,3 +166,7 @@ SELECT id FROM quoted WHERE ts > TIMESTAMPTZ '1970-01-03T00:00:00Z' - make_inter
 
 SELECT make_interval(minutes => 1);
 error: make_interval takes each of these at most once
+
+-- Within a list, a structure or a row they compare as they do alone.
+SELECT '07' = 7, ['07'] = [7], {'a': '07'} = {'a': 7}, ('07', 1) = (7, 1), ['08'] = [7];
+| true | true | true | true | false |
