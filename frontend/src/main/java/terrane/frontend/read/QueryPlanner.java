@@ -57,7 +57,7 @@ import java.util.function.UnaryOperator;
 /// | `PUSHDOWN` | [SelectPlanner#cut] finds pieces that are smaller than their tables |
 /// | `INTERVALS` | it has a [TimeLimit], but no piece has only the rows that it needs |
 /// | `KEYSET` | it has a [Keyset] |
-/// | `STAGES` | a subquery would run by one of the last two, or only percentiles have pieces |
+/// | `STAGES` | a subquery would run by one of the last two, bounds the time, or has percentiles |
 /// | `DATANODE` | one datanode leads all regions that the statement reads |
 /// | `DISTRIBUTED` | one table; [SelectPlanner#distribute] can divide the statement |
 /// | `FRONTEND` | everything else |
@@ -164,8 +164,7 @@ public final class QueryPlanner {
             throws InterruptedException {
         excludeDatanodesIfOff(session, excluded);
         var select = stage.withTables(this::withCurrentRegions);
-        return withLeaders(
-                () -> fastest(select, /* mayHaveParts= */ true, excluded, ability), excluded);
+        return withLeaders(() -> fastest(select, hasIntervals, excluded, ability), excluded);
     }
 
     /// As [#plan], for a stage that gains only if the scans compute it at once, or in buckets.
@@ -272,6 +271,9 @@ public final class QueryPlanner {
             throws InterruptedException {
         excluded.remove(Method.PUSHDOWN, NEEDLESS_ROWS); // the parts have failed
         var plan = inScans(select, pushdown(select, excluded, ability), mayHaveParts, excluded);
+        if (plan.isEmpty()) {
+            plan = boundFirst(select, excluded);
+        }
         if (plan.isEmpty() && mayHaveParts) {
             plan = percentilesFirst(select, excluded);
         }
@@ -341,6 +343,20 @@ public final class QueryPlanner {
                 : limits.stage(select).map(first -> new QueryPlan.Stages(select, first, false));
     }
 
+    /// Also for a statement that writes, because the bound is known before it has any row.
+    private Optional<QueryPlan> boundFirst(AnalyzedSelect select, Map<Method, String> excluded)
+            throws InterruptedException {
+        return lacksLeader(excluded) || excluded.containsKey(Method.STAGES) || !mayRewrite(excluded)
+                ? Optional.empty()
+                : planner.ranges()
+                        .stage(select)
+                        .map(found -> new QueryPlan.Stages(found.select(), found.first(), false));
+    }
+
+    private static boolean mayRewrite(Map<Method, String> excluded) {
+        return !DIRECT_SCAN_OFF.equals(excluded.get(Method.PUSHDOWN));
+    }
+
     private Optional<QueryPlan> percentilesFirst(
             AnalyzedSelect select, Map<Method, String> excluded) throws InterruptedException {
         return lacksLeader(excluded) || excluded.containsKey(Method.STAGES)
@@ -363,8 +379,11 @@ public final class QueryPlanner {
             var _ = notOnDatanodes(NOT_ONLY_TABLES, excluded);
         }
         planner.check(written);
-        boolean mayRewrite = !DIRECT_SCAN_OFF.equals(excluded.get(Method.PUSHDOWN));
-        var analyzed = mayRewrite ? planner.limits().withExtremes(written) : written;
+        boolean mayRewrite = mayRewrite(excluded);
+        var analyzed =
+                mayRewrite
+                        ? planner.limits().withExtremes(planner.ranges().narrowed(written))
+                        : written;
         var plan = mayRewrite ? tuned(analyzed) : planner.plan(analyzed);
         var remote = onDatanodes(plan, excluded);
         // Several datanodes can share the work of DISTINCT ON, but not that of every window.

@@ -51,7 +51,9 @@ public final class AnalyzedSelect {
     volatile @Nullable ParsedQuery<TimeLimit> timeLimit;
     volatile @Nullable ParsedQuery<Keyset> keyset;
     volatile @Nullable ParsedQuery<LimitPlanner.Staged> staged;
-    volatile @Nullable ParsedQuery<PercentilePlanner.Staged> percentiles;
+    volatile @Nullable ParsedQuery<StagedSelect> percentiles;
+    volatile @Nullable ParsedQuery<StagedSelect> bounded;
+    volatile @Nullable AnalyzedSelect ranged;
     volatile @Nullable AnalyzedSelect normalized;
 
     /// @param readsSession whether the tree has the value of a variable, or the time of planning

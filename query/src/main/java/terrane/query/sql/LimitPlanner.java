@@ -12,6 +12,7 @@ import terrane.query.sql.limit.DistinctOn;
 import terrane.query.sql.limit.Keyset;
 import terrane.query.sql.limit.NamedColumns;
 import terrane.query.sql.limit.Normalization;
+import terrane.query.sql.limit.QueryStage;
 import terrane.query.sql.limit.SubqueryStage;
 import terrane.query.sql.limit.TimeLimit;
 import terrane.query.sql.tree.QueryNode;
@@ -28,8 +29,8 @@ import java.util.function.Function;
 public final class LimitPlanner {
     private final SelectPlanner planner;
 
-    /// @param texts the statement of [SubqueryStage#texts]
-    public record Staged(SubqueryStage stage, AnalyzedSelect texts) {}
+    /// @param texts a statement of the stage's result, as texts
+    public record Staged(QueryStage stage, AnalyzedSelect texts) {}
 
     LimitPlanner(SelectPlanner planner) {
         this.planner = planner;

@@ -20,16 +20,12 @@ import java.util.stream.IntStream;
 public final class PercentilePlanner {
     private final SelectPlanner planner;
 
-    /// @param select has the percentiles in a subquery, and runs only with that one's rows in its
-    ///   place
-    public record Staged(AnalyzedSelect select, LimitPlanner.Staged first) {}
-
     PercentilePlanner(SelectPlanner planner) {
         this.planner = planner;
     }
 
     /// That of the first SELECT in a statement whose percentiles the scans can compute alone.
-    public Optional<Staged> stage(AnalyzedSelect select) throws InterruptedException {
+    public Optional<StagedSelect> stage(AnalyzedSelect select) throws InterruptedException {
         var known = select.percentiles;
         if (known == null) {
             boolean isPossible =
@@ -40,7 +36,7 @@ public final class PercentilePlanner {
         return known.query();
     }
 
-    private Optional<Staged> find(AnalyzedSelect select) throws InterruptedException {
+    private Optional<StagedSelect> find(AnalyzedSelect select) throws InterruptedException {
         int count = QueryNode.within(select.root().node()).size();
         for (int i = 0; i < count; i++) {
             int place = i;
@@ -63,7 +59,7 @@ public final class PercentilePlanner {
     }
 
     /// @param place among [QueryNode#within] the statement
-    private static Optional<Staged> separate(
+    private static Optional<StagedSelect> separate(
             AnalyzedSelect select, int place, Binder binder, QueryDescriber describer) {
         var scans = new HashMap<String, TableScan>();
         select.scans().forEach(scan -> scans.put(scan.relation(), scan));
@@ -83,7 +79,7 @@ public final class PercentilePlanner {
                 .flatMap(branch -> SubqueryStage.of(place(branch, root), describer.columns(branch)))
                 .map(stage -> {
                     var texts = select.with(stage.texts(root), select.scans());
-                    return new Staged(
+                    return new StagedSelect(
                             select.with(root, select.scans()),
                             new LimitPlanner.Staged(stage, texts));
                 });

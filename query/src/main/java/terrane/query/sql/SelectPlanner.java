@@ -363,6 +363,10 @@ public final class SelectPlanner {
         return new LimitPlanner(this);
     }
 
+    public RangePlanner ranges() {
+        return new RangePlanner(this);
+    }
+
     public PercentilePlanner percentiles() {
         return new PercentilePlanner(this);
     }

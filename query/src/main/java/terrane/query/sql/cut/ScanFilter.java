@@ -65,14 +65,7 @@ final class ScanFilter {
         this.relation = relation;
         this.scope = scope;
         this.builder = builder;
-        var time = relation.scan().table().schema().timeIndex();
-        var bounds =
-                new TimeBounds(
-                        time,
-                        node ->
-                                node.isObject()
-                                        && relation.stored(Expr.of(node)).equals(Optional.of(time)),
-                        scope.now());
+        var bounds = relation.timeBounds(scope.now());
         ranges.add(relation.scan().spec().times());
         var windowed = scope.windowed(relation.scan());
         this.windows = windowed.map(scan -> withFilters(scan, bounds));

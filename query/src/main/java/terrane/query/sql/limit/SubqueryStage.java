@@ -21,7 +21,7 @@ import java.util.stream.IntStream;
 /// statement around it as a constant, so that any method can run that.
 ///
 /// @param place among [QueryNode#within] the statement
-public record SubqueryStage(int place, List<ResultColumn> columns) {
+public record SubqueryStage(int place, List<ResultColumn> columns) implements QueryStage {
     /// Of all values. Each step of planning copies them.
     public static final int CHARACTERS_MAX = 1 << 21;
 
@@ -64,8 +64,8 @@ public record SubqueryStage(int place, List<ResultColumn> columns) {
                 rows);
     }
 
-    /// Puts the result of [#texts] into a copy of the statement. It is one constant, because
-    /// planning takes time for each.
+    /// The rows are one constant, because planning takes time for each.
+    @Override
     public QueryNode fill(QueryNode statement, List<List<@Nullable String>> rows, Binder binder) {
         var queries = QueryNode.within(statement.node());
         queries.forEach(each -> Trees.keepHeadings(each, Expr.Kind.SUBQUERY, binder));

@@ -82,7 +82,7 @@ public final class TimeLimit {
 
     private static Optional<TimeLimit> ofOrder(
             QueryNode select, FlatRelation relation, long limitMax, Instant now) {
-        var bounds = bounds(relation, now);
+        var bounds = relation.timeBounds(now);
         var order = LimitedSelects.orders(select).getFirst();
         var key =
                 LimitedSelects.sortKey(select, Expr.of(order.path("expression")))
@@ -119,7 +119,7 @@ public final class TimeLimit {
                 || calls.getFirst().operands().size() != 1) {
             return Optional.empty();
         }
-        var bounds = bounds(relation, now);
+        var bounds = relation.timeBounds(now);
         var goal =
                 new IntervalSearch.Goal(
                         times(select, relation, bounds),
@@ -133,14 +133,6 @@ public final class TimeLimit {
                 .flatMap(resolved -> TimeKey.of(written, resolved, bounds))
                 .filter(key -> key.form().isEmpty())
                 .map(key -> new TimeLimit(relation.scan(), key, goal));
-    }
-
-    private static TimeBounds bounds(FlatRelation relation, Instant now) {
-        var time = relation.scan().table().schema().timeIndex();
-        return new TimeBounds(
-                time,
-                node -> node.isObject() && relation.stored(Expr.of(node)).equals(Optional.of(time)),
-                now);
     }
 
     private static TimeRange times(QueryNode select, FlatRelation relation, TimeBounds bounds) {

@@ -182,7 +182,8 @@ public record TimeBounds(Column timeIndex, Predicate<JsonNode> isTimeIndex, Inst
                 (a, b) -> new TimeRange(Math.max(a.from(), b.from()), Math.min(a.to(), b.to())));
     }
 
-    private static TimeRange hull(Stream<TimeRange> ranges) {
+    /// The least range that has all of them; all times if there is none.
+    public static TimeRange hull(Stream<TimeRange> ranges) {
         return ranges.reduce((a, b) ->
                         a.isEmpty() || b.isEmpty()
                                 ? (a.isEmpty() ? b : a)

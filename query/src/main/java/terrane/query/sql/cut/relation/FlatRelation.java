@@ -7,12 +7,14 @@ import terrane.query.plan.OtherQueryException;
 import terrane.query.plan.TableScan;
 import terrane.query.sql.analyze.Binder;
 import terrane.query.sql.analyze.TableReference;
+import terrane.query.sql.narrow.TimeBounds;
 import terrane.query.sql.tree.Expr;
 import terrane.query.sql.tree.Expr.Kind;
 import terrane.query.sql.tree.FunctionKinds;
 import terrane.query.sql.tree.QueryNode;
 import terrane.query.sql.tree.RelationNode;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -242,6 +244,17 @@ public record FlatRelation(
                         && part.path().getFirst().equals(TABLE)
                 ? scan.table().schema().column(Integer.parseInt(part.path().getLast()))
                 : Optional.empty();
+    }
+
+    /// For resolved conditions.
+    ///
+    /// @param now not later than the query will run
+    public TimeBounds timeBounds(Instant now) {
+        var time = scan.table().schema().timeIndex();
+        return new TimeBounds(
+                time,
+                node -> node.isObject() && stored(Expr.of(node)).equals(Optional.of(time)),
+                now);
     }
 
     /// A resolved expression as SQL over the table itself, under the name [#OWN].
