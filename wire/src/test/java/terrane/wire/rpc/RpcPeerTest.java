@@ -124,9 +124,10 @@ class RpcPeerTest {
 
     @Test
     void serverAsksItsClientOverTheSameChannel() throws InterruptedException {
+        // The thread of a second connection could overtake that of the first.
+        accepted.take();
         var asked =
                 RpcPeer.start(transport.dial(listener.address(), LONG), new EchoServer(), clock);
-        accepted.take();
         assertThat(accepted.take().call(describe(8), LONG).epoch()).isEqualTo(new Epoch(8));
         asked.close();
     }
