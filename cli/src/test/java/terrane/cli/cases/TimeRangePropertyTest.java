@@ -38,6 +38,7 @@ class TimeRangePropertyTest {
                     "(SELECT max(ts)::date FROM t)",
                     "(SELECT ts FROM t WHERE n = 77)",
                     "(SELECT ts FROM t WHERE n < 0)",
+                    "(SELECT min(ts) FROM t WHERE ts > (SELECT max(ts) FROM m WHERE n < 99))",
                     "(SELECT x FROM last) - INTERVAL '20 hours'",
                     "(SELECT min(ts) FROM t WHERE host = a.host) + INTERVAL '5 hours'",
                     "(SELECT TIMESTAMPTZ '2025-10-26T01:00:00Z')");

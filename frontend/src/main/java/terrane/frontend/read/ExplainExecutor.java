@@ -142,8 +142,8 @@ public final class ExplainExecutor {
                     "counts find the sort keys at its OFFSET and LIMIT, and only the rows"
                             + " between them are sorted";
             case STAGES ->
-                    "a subquery with a LIMIT or the percentiles run first, and then the rest with"
-                            + " their rows";
+                    "a subquery with a LIMIT, the bounds of time or the percentiles run first, and"
+                            + " then the rest with their rows";
             case DATANODE -> "the datanode that leads all regions runs the statement in DuckDB";
             case DISTRIBUTED ->
                     "each datanode runs a statement over its regions in DuckDB, and the frontend"

@@ -1,5 +1,6 @@
 package terrane.query.sql;
 
+import terrane.core.TerraneException;
 import terrane.query.execute.QueryDescriber;
 import terrane.query.plan.ParsedQuery;
 import terrane.query.plan.TableScan;
@@ -38,28 +39,37 @@ public final class RangePlanner {
     }
 
     private AnalyzedSelect narrow(AnalyzedSelect select) throws InterruptedException {
-        var scans =
-                planner.bind(
-                        select.scans(),
-                        (binder, describer) ->
-                                ranges(select, binder).narrow(inlined(select, binder, describer)));
-        return scans.equals(select.scans()) ? select : select.with(select.root(), scans);
+        try {
+            var scans =
+                    planner.bind(
+                            select.scans(),
+                            (binder, describer) ->
+                                    ranges(select, binder)
+                                            .narrow(inlined(select, binder, describer)));
+            return scans.equals(select.scans()) ? select : select.with(select.root(), scans);
+        } catch (TerraneException.Rejected e) {
+            return select; // DuckDB runs it as it is, or says what is wrong
+        }
     }
 
-    /// The first [BoundStage] of a SELECT.
+    /// The [BoundStage] of a SELECT.
     public Optional<StagedSelect> stage(AnalyzedSelect select) throws InterruptedException {
         var known = select.bounded;
         if (known == null) {
-            var found =
-                    select.readsOnlyTables() && BoundStage.isPossible(select.root())
-                            ? planner.bind(
-                                    select.scans(),
-                                    (binder, describer) -> findStage(select, binder, describer))
-                            : Optional.<StagedSelect>empty();
-            known = new ParsedQuery<>(found, "");
+            boolean isPossible = select.readsOnlyTables() && BoundStage.isPossible(select.root());
+            known = new ParsedQuery<>(isPossible ? findStage(select) : Optional.empty(), "");
             select.bounded = known;
         }
         return known.query();
+    }
+
+    private Optional<StagedSelect> findStage(AnalyzedSelect select) throws InterruptedException {
+        try {
+            return planner.bind(
+                    select.scans(), (binder, describer) -> findStage(select, binder, describer));
+        } catch (TerraneException.Rejected e) {
+            return Optional.empty(); // as above
+        }
     }
 
     private static Optional<StagedSelect> findStage(
@@ -71,7 +81,7 @@ public final class RangePlanner {
                         new StagedSelect(
                                 select.with(root, select.scans()),
                                 new LimitPlanner.Staged(
-                                        stage, select.with(stage.texts(), select.scans()))));
+                                        stage, select.with(stage.texts(binder), select.scans()))));
     }
 
     /// A copy whose subqueries may change without changing its headings.

@@ -13,20 +13,22 @@ import terrane.query.sql.tree.FunctionKinds;
 import terrane.query.sql.tree.QueryNode;
 import terrane.query.sql.tree.RelationNode;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// A bound of time that has a subquery, as in `ts > (SELECT max(ts) FROM t) - INTERVAL '1 hour'`.
-/// Only as a constant does it spare a scan the other times.
-///
-/// @param place among the statement's operands that have a subquery and no column
-/// @param alone a query of its value
-public record BoundStage(int place, SqlType type, QueryNode alone) implements QueryStage {
+/// The bounds of time that have a subquery, as in `ts > (SELECT max(ts) FROM t) - INTERVAL '1h'`.
+/// Only as constants do they spare a scan the other times.
+public record BoundStage(List<Bound> bounds) implements QueryStage {
     /// Stands for a bound while its value is not known.
     private static final String ANY_TIME = "2000-01-01";
+
+    /// @param place among the statement's operands that have a subquery and no column
+    /// @param alone a query of its value
+    public record Bound(int place, SqlType type, QueryNode alone) {}
 
     /// Of a comparison that WHERE asks for.
     private record Operand(QueryNode select, Expr comparison, int number) {
@@ -48,7 +50,7 @@ public record BoundStage(int place, SqlType type, QueryNode alone) implements Qu
         return !operands(statement).isEmpty();
     }
 
-    /// The first one of a statement.
+    /// Those of a statement, apart from one within another.
     ///
     /// @param columns of a query; none if it cannot stand alone
     public static Optional<BoundStage> find(
@@ -58,6 +60,7 @@ public record BoundStage(int place, SqlType type, QueryNode alone) implements Qu
         var operands = operands(statement);
         var binder = ranges.binder();
         var shared = singleRows(statement, binder.functions());
+        var bounds = new ArrayList<Bound>();
         for (int place = 0; place < operands.size(); place++) {
             var operand = operands.get(place);
             var value = List.of(Trees.copy(operand.value()));
@@ -70,10 +73,16 @@ public record BoundStage(int place, SqlType type, QueryNode alone) implements Qu
             if (type.isPresent()
                     && !Trees.isVolatile(alone.node(), binder.functions())
                     && operand.narrowsAs(constant(ANY_TIME, type.get(), binder), ranges)) {
-                return Optional.of(new BoundStage(place, type.get(), alone));
+                bounds.add(new Bound(place, type.get(), alone));
             }
         }
-        return Optional.empty();
+        var inner =
+                bounds.stream()
+                        .map(bound -> operands.get(bound.place).value().node())
+                        .flatMap(value -> QueryNode.within(value).stream())
+                        .toList();
+        bounds.removeIf(bound -> inner.stream().anyMatch(operands.get(bound.place).select::isAt));
+        return Optional.of(new BoundStage(List.copyOf(bounds))).filter(_ -> !bounds.isEmpty());
     }
 
     /// The common table expressions that a bound may compute once more: those with one row.
@@ -113,17 +122,29 @@ public record BoundStage(int place, SqlType type, QueryNode alone) implements Qu
                 text == null ? binder.parse("NULL") : Expr.ofText(text), type, binder);
     }
 
-    /// A query of the bound as a text.
-    public QueryNode texts() {
-        var rows = RelationNode.subquery(alone.copy(), "__stage");
-        rows.nameColumns(List.of("__bound"));
-        return QueryNode.select(List.of(Expr.column(List.of("__bound")).cast("VARCHAR")), rows);
+    private List<QueryNode> distinct() {
+        return bounds.stream().map(Bound::alone).distinct().toList();
+    }
+
+    /// A query of one row, with a text for each of the [#distinct] bounds.
+    public QueryNode texts(Binder binder) {
+        var values = new ArrayList<Expr>();
+        for (var query : distinct()) {
+            var value = Trees.copy(binder.parse("(SELECT 1)"));
+            value.subquery().become(query.copy());
+            values.add(value.cast("VARCHAR"));
+        }
+        return QueryNode.select(Trees.named(values, "__c").toList(), RelationNode.none());
     }
 
     @Override
     public QueryNode fill(QueryNode statement, List<List<@Nullable String>> rows, Binder binder) {
-        var bound = constant(rows.getFirst().getFirst(), type, binder);
-        operands(statement).get(place).value().become(bound);
+        var operands = operands(statement);
+        var queries = distinct();
+        for (var bound : bounds) {
+            String text = rows.getFirst().get(queries.indexOf(bound.alone));
+            operands.get(bound.place).value().become(constant(text, bound.type, binder));
+        }
         return statement;
     }
 }
