@@ -46,7 +46,7 @@ public abstract sealed class ValuePage implements ScanCache.Entry
         return new IntegerPage(firstRow, integers);
     }
 
-    /// As for integers.
+    /// As for integers, of floating-point numbers.
     public static RealPage of(
             int firstRow, int endRow, long @Nullable [] validity, double[] values) {
         double[] filled = validity == null ? values : filled(values, validity, endRow - firstRow);
