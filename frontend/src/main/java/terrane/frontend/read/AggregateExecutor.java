@@ -7,6 +7,7 @@ import terrane.core.RegionId;
 import terrane.core.TerraneException;
 import terrane.core.scan.AggregateGroups;
 import terrane.frontend.read.fanout.RegionStreams;
+import terrane.frontend.read.plan.QueryPlan;
 import terrane.query.plan.AggregateQuery;
 import terrane.wire.message.RegionRequest.Aggregate;
 

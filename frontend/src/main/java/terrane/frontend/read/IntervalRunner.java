@@ -3,6 +3,7 @@ package terrane.frontend.read;
 import terrane.core.TerraneException;
 import terrane.core.WalOffset;
 import terrane.core.scan.TimeRange;
+import terrane.frontend.read.plan.QueryPlan;
 import terrane.frontend.read.pushdown.IntervalQueries;
 import terrane.frontend.session.Session;
 import terrane.query.plan.RowQuery;
@@ -35,7 +36,7 @@ record IntervalRunner(
     /// The changes since the log began are the times of all files and memtables.
     @Override
     public List<TimeRange> storedTimes(TableScan scan) throws InterruptedException {
-        var leaders = planner.someLeaders(scan.table(), scan.spec().predicates());
+        var leaders = planner.readers().someLeaders(scan.table(), scan.spec().predicates());
         var times = new ArrayList<TimeRange>();
         try {
             for (var leader : leaders.orElse(List.of())) {
@@ -64,7 +65,7 @@ record IntervalRunner(
 
     private boolean sample(RowQuery query, Duration atMost, RowSink sink)
             throws InterruptedException {
-        var leaders = planner.someLeaders(query.table(), query.predicates());
+        var leaders = planner.readers().someLeaders(query.table(), query.predicates());
         try {
             if (leaders.isEmpty()) {
                 var scan = new TableScan(query.table(), query.request().rows(), "");

@@ -4,6 +4,7 @@ import terrane.core.ErrorCode;
 import terrane.core.TerraneException;
 import terrane.duckdb.DuckErrors;
 import terrane.frontend.catalog.RpcClient;
+import terrane.frontend.read.plan.QueryPlan;
 import terrane.query.execute.Chunk;
 import terrane.query.execute.ChunkStream;
 import terrane.query.execute.SelectExecutor;

@@ -20,6 +20,7 @@ import terrane.frontend.catalog.RegionPart;
 import terrane.frontend.catalog.RpcClient;
 import terrane.frontend.read.fanout.FirstRows;
 import terrane.frontend.read.fanout.RegionStreams;
+import terrane.frontend.read.plan.QueryPlan;
 import terrane.query.execute.SelectExecutor;
 import terrane.query.plan.RowQuery;
 import terrane.query.result.ArrowCells;
@@ -43,12 +44,6 @@ import java.util.stream.LongStream;
 
 /// Passes on the rows that the leaders of the regions send.
 final class RowExecutor {
-    /// So many regions send rows at the same time, and each may send some megabytes ahead.
-    static final int OPEN_MAX = 16;
-
-    /// With fewer, a second round of requests takes longer than the rows that it saves.
-    private static final int TWO_ROUNDS_REGIONS_MIN = 5;
-
     /// So many regions mostly have enough rows for a LIMIT.
     private static final int REGIONS_ASKED_FIRST = 2;
 
@@ -77,7 +72,7 @@ final class RowExecutor {
             return;
         }
         var query = plan.query();
-        if (fetchesFirstRows(query, plan.leaders().size())) {
+        if (QueryPlan.Rows.fetchesFirstRows(query, plan.leaders().size())) {
             passFirst(plan, client, new Rows(query, sink));
             return;
         }
@@ -97,22 +92,13 @@ final class RowExecutor {
         }
     }
 
-    /// Whether all rows of the query are fetched before the first is passed on.
-    static boolean fetchesFirstRows(RowQuery query, int regionCount) {
-        return query.request().rows().limit() <= FirstRows.LIMIT_MAX
-                && switch (query.request().selection()) {
-                    case Selection.All _ -> regionCount > 1;
-                    case Selection.ByTime _ -> regionCount >= TWO_ROUNDS_REGIONS_MIN;
-                    case Selection.Last _ -> false;
-                };
-    }
-
     private void passFirst(QueryPlan.Rows plan, RegionStreams.Client client, Rows rows)
             throws InterruptedException {
         var query = plan.query();
         var request = plan.isMerged() ? RowMerge.withKeys(query) : query.request();
         boolean hasTwoRounds =
-                plan.leaders().size() >= TWO_ROUNDS_REGIONS_MIN && !maySearchLong(query);
+                plan.leaders().size() >= QueryPlan.Rows.TWO_ROUNDS_REGIONS_MIN
+                        && !maySearchLong(query);
         var regions =
                 new FirstRows(client, request, this::readTimes)
                         .fetch(plan.leaders(), hasTwoRounds ? REGIONS_ASKED_FIRST : 0);
@@ -184,7 +170,7 @@ final class RowExecutor {
         return RegionStreams.following(
                 client,
                 plan.leaders(),
-                OPEN_MAX,
+                QueryPlan.Rows.OPEN_MAX,
                 leader -> requests.of(leader, rows),
                 leader -> {
                     var share = rule.share(rule.place(leader.region().number()).orElseThrow());

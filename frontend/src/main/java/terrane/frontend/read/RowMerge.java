@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
 import terrane.core.scan.RowRequest;
 import terrane.core.scan.RowRequest.Selection;
 import terrane.core.scan.ScanRequest;
-import terrane.core.table.ColumnType;
 import terrane.query.plan.RowQuery;
 import terrane.wire.message.RegionRequest.ScanChunk;
 import terrane.wire.rpc.ReplyStream;
@@ -41,14 +40,6 @@ final class RowMerge implements AutoCloseable {
         this.selection = selection;
         this.keys = 1 + (selection instanceof Selection.Last(var tagIds) ? tagIds.size() : 0);
         regions.forEach(region -> sources.add(new Source(region)));
-    }
-
-    /// Whether the tags by which the rows are ordered can be compared here.
-    static boolean canMerge(RowQuery query) {
-        return !(query.request().selection() instanceof Selection.Last(var tagIds))
-                || tagIds.stream()
-                        .map(id -> query.table().schema().column(id).orElseThrow())
-                        .allMatch(tag -> tag.type().equals(ColumnType.STRING));
     }
 
     /// The request that goes to each region.

@@ -21,9 +21,12 @@ import terrane.core.time.TimeSlice;
 import terrane.frontend.catalog.CatalogCache;
 import terrane.frontend.catalog.ClusterLevel;
 import terrane.frontend.catalog.RpcClient;
-import terrane.frontend.read.QueryPlan.Method;
 import terrane.frontend.read.fanout.RegionStreams;
 import terrane.frontend.read.follower.FollowerRouter;
+import terrane.frontend.read.plan.Exclusions;
+import terrane.frontend.read.plan.Fallbacks;
+import terrane.frontend.read.plan.QueryPlan;
+import terrane.frontend.read.plan.QueryPlan.Method;
 import terrane.frontend.read.pushdown.CollectedTexts;
 import terrane.frontend.read.pushdown.IntervalQueries;
 import terrane.frontend.read.pushdown.KeysetQueries;
@@ -152,7 +155,8 @@ final class SelectRunner {
 
     /// For EXPLAIN: the follower that is asked instead of a region's leader.
     Optional<String> describeFollower(RegionId region) throws InterruptedException {
-        return planner.follower(region)
+        return planner.readers()
+                .follower(region)
                 .map(follower ->
                         "follower on datanode %s at %s"
                                 .formatted(follower.node().peer(), follower.address()));
@@ -214,7 +218,7 @@ final class SelectRunner {
         while (true) {
             var plan = planning.plan(ability);
             if (plan instanceof QueryPlan.OnFrontend(var query)
-                    && QueryPlanner.lacksLeader(excluded)) {
+                    && Exclusions.lacksLeader(excluded)) {
                 awaitLeaders(query, atMost);
             }
             var onFailure = AnalyzingRpcClient.watchAttempt(sources.rpcClient());
@@ -245,10 +249,10 @@ final class SelectRunner {
                                 : Optional.<ScanAbility>empty();
                 if (second.isPresent()) {
                     ability = second.get();
-                } else if (QueryPlanner.needsCutWithoutWindows(plan, e)) {
+                } else if (Fallbacks.needsCutWithoutWindows(plan, e)) {
                     ability = ability.isSecondCut() ? ScanAbility.WINDOWS : ScanAbility.BASIC;
                     windowsFailure = Optional.of(windowsFailure(plan, e));
-                } else if (QueryPlanner.canContinue(plan.method(), e)) {
+                } else if (Fallbacks.canContinue(plan.method(), e)) {
                     excluded.put(plan.method(), e.text());
                 } else if (isElsewhere && (isNews || !hasRerouted)) {
                     hasRerouted = true; // another query may have learned the route

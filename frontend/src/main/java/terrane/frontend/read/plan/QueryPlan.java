@@ -1,6 +1,8 @@
-package terrane.frontend.read;
+package terrane.frontend.read.plan;
 
 import terrane.core.LeaderHint;
+import terrane.core.scan.RowRequest.Selection;
+import terrane.frontend.read.fanout.FirstRows;
 import terrane.frontend.read.pushdown.PieceLimits;
 import terrane.query.plan.AggregateQuery;
 import terrane.query.plan.CutSelect;
@@ -17,9 +19,9 @@ import terrane.wire.message.RegionRequest.Relation;
 import java.util.List;
 import java.util.Map;
 
-/// Says which part of a SELECT runs where. A [QueryPlanner] makes it, and a [SelectRunner] carries
-/// it out.
-sealed interface QueryPlan {
+/// Says which part of a SELECT runs where. `QueryPlanner` makes it, and `SelectRunner` carries it
+/// out.
+public sealed interface QueryPlan {
     /// The ways to run a SELECT, the fastest first.
     enum Method {
         AGGREGATES,
@@ -66,6 +68,22 @@ sealed interface QueryPlan {
     /// @param mayAskLate whether a region may be asked after rows of others have been passed on
     record Rows(RowQuery query, boolean isMerged, boolean mayAskLate, List<LeaderHint> leaders)
             implements QueryPlan {
+        /// So many regions send rows at the same time, and each may send some megabytes ahead.
+        public static final int OPEN_MAX = 16;
+
+        /// With fewer, a second round of requests takes longer than the rows that it saves.
+        public static final int TWO_ROUNDS_REGIONS_MIN = 5;
+
+        /// Whether all rows of the query are fetched before the first is passed on.
+        public static boolean fetchesFirstRows(RowQuery query, int regionCount) {
+            return query.request().rows().limit() <= FirstRows.LIMIT_MAX
+                    && switch (query.request().selection()) {
+                        case Selection.All _ -> regionCount > 1;
+                        case Selection.ByTime _ -> regionCount >= TWO_ROUNDS_REGIONS_MIN;
+                        case Selection.Last _ -> false;
+                    };
+        }
+
         @Override
         public Method method() {
             return Method.ROWS;
@@ -83,7 +101,7 @@ sealed interface QueryPlan {
             return Method.PUSHDOWN;
         }
 
-        Pushdown with(CutSelect other) {
+        public Pushdown with(CutSelect other) {
             return new Pushdown(other, leaders, limits);
         }
     }

@@ -1,0 +1,3 @@
+/// Plans a SELECT for each of its methods, among which `QueryPlanner` chooses.
+@org.jspecify.annotations.NullMarked
+package terrane.frontend.read.plan;
