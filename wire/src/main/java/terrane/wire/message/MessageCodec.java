@@ -64,7 +64,6 @@ public final class MessageCodec {
                     case RegionRequest.Write write -> write.batch().length;
                     case RegionRequest.WriteAll(var writes) -> sizeBytes(writes);
                     case RegionRequest.WriteSeries(var writes) -> sizeBytes(writes);
-                    case RegionRequest.ScanChunk chunk -> chunk.arrow().length;
                     default -> 0;
                 };
         return new ByteWriter(rowBytes + HEADER_BYTES);

@@ -14,6 +14,7 @@ import terrane.core.scan.TextFormat;
 import terrane.core.scan.TimeRange;
 import terrane.core.table.TableCodec;
 
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.stream.Stream;
 
@@ -171,7 +172,7 @@ final class RegionRequestCodec {
                 MessageType.reply(
                         51,
                         RegionRequest.ScanChunk.class,
-                        (out, m) -> out.varint(m.rowCount()).bytes(m.arrow()),
+                        (out, m) -> out.varint(m.rowCount()).last(ByteBuffer.wrap(m.arrow())),
                         in -> new RegionRequest.ScanChunk(in.varint(), in.bytes())),
                 MessageType.reply(
                         54,
