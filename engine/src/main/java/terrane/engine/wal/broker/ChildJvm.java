@@ -89,7 +89,7 @@ public record ChildJvm(
         return command;
     }
 
-    /// Returns the flags by which `bin/terrane` gave this JVM its AOT cache and told it when to
+    /// Returns the flags by which `bin/terrane` gave this JVM its AOT cache and told it what to
     /// compile; the child uses the same.
     private static List<String> compilerFlags() {
         return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
@@ -98,7 +98,9 @@ public record ChildJvm(
                                 || flag.startsWith("-Xlog:aot")
                                 || flag.startsWith("-XX:+Unlock")
                                 || flag.startsWith("-XX:Tier0")
-                                || flag.startsWith("-XX:Tier4"))
+                                || flag.startsWith("-XX:Tier4")
+                                || flag.startsWith("-XX:FreqInlineSize=")
+                                || flag.startsWith("-XX:InlineSmallCode="))
                 .toList();
     }
 
